@@ -28,6 +28,8 @@ export interface Refused<E> {
 export interface RejectionText {
   /** Names the server, what it did, and the first reason. */
   readonly sentence: string;
+  /** The pieces that add up to the sentence. */
+  readonly clauses: readonly string[];
   /** The event or message, all distinct reasons, and the server's state in the model. */
   readonly reasons: readonly string[];
   /** The last events before it and the steps of the model that explain them, oldest first. */
@@ -96,8 +98,14 @@ function describe<E>(
   const server = state.servers[sidOf(describer.node(event))];
   const { role, phase, acceptedEpoch, currentEpoch, flushed, applied, log } = server;
   const known = { role, phase, acceptedEpoch, currentEpoch, flushed, applied, log: log.slice(-3) };
+  const why =
+    first === undefined
+      ? [', which nothing explains']
+      : whyNot(first, server, describer.act(event));
+  const clauses = [describer.words(event), ...why];
   return {
-    sentence: `${describer.words(event)}${first === undefined ? ', which nothing explains' : whyNot(first, server, describer.act(event))}`,
+    sentence: clauses.join(''),
+    clauses,
     reasons: [
       describer.name(event),
       ...reasons,

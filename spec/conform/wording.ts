@@ -93,13 +93,13 @@ export function whyNot(
   { kind, reason, words }: Refusal,
   { role, phase }: Server,
   act: string,
-): string {
+): readonly string[] {
   const why = words ?? `but ${reason}`;
   // The phase before a recovery says nothing about it.
   const isInPhase = role === 'following' && act !== 'Recovered';
   const when =
     isInPhase && (kind === 'fields' || kind === 'unsendable') ? phases[phase] : undefined;
-  return when === undefined ? `, ${why}` : ` ${when}, ${why}`;
+  return when === undefined ? [`, ${why}`] : [` ${when}`, `, ${why}`];
 }
 
 function serversOf(nodes: readonly number[]): string {

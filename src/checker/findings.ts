@@ -2,7 +2,7 @@
 
 import { property } from '../base/properties.ts';
 import { propertyOfCheck } from './properties.ts';
-import { type Anomaly, type CheckResult, layers } from './verdict.ts';
+import { type Anomaly, type CheckResult, type Loss, layers } from './verdict.ts';
 
 export interface Finding {
   readonly check: CheckResult;
@@ -79,6 +79,10 @@ export function isAboutWrite(finding: Finding): boolean {
 
 export const isDuplicate = (finding: Finding): boolean =>
   finding.property === property('Duplicate');
+
+/** A check may have found both a loss and a duplicate, and the finding is about only one of them. */
+export const lossOf = (finding: Finding): Loss | undefined =>
+  isDuplicate(finding) ? undefined : finding.check.loss;
 
 /** A later finding counts as a consequence only if it is about an operation of the cause. */
 export function relationOf(

@@ -1,6 +1,6 @@
 /** Small helpers that all checkers share: results, times, and the reading of untyped values. */
 
-import { nodeWord } from '../base/node-word.ts';
+import type { NodeWord } from '../base/node-word.ts';
 import type { HistoryEntry } from './history.ts';
 import { produced } from './produced.ts';
 import type { Anomaly, CheckResult, CheckVerdict, Loss } from './verdict.ts';
@@ -144,20 +144,23 @@ export function clientOf({ client, process, processName, op }: HistoryEntry): st
   return client === undefined ? `process ${processName ?? process}` : `client ${client}`;
 }
 
-/** `servers 1 and 3` */
-export function serversOf(nodes: Iterable<number>): string {
+/** `nodes 1 and 3` */
+export function nodeList(nodes: Iterable<number>, word: NodeWord): string {
   const sorted = [...nodes].sort((a, b) => a - b);
-  if (sorted.length === 0) return `no ${nodeWord()}`;
-  if (sorted.length === 1) return `${nodeWord()} ${sorted[0]}`;
-  return `${nodeWord()}s ${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
+  if (sorted.length === 0) return `no ${word}`;
+  if (sorted.length === 1) return `${word} ${sorted[0]}`;
+  return `${word}s ${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
 }
 
-/** `by server 2 at 12.481 s` */
-export function whenAndWhere(entry: {
-  readonly node?: number | undefined;
-  readonly time: number;
-}): string {
-  const node = entry.node === undefined ? '' : `by ${nodeWord()} ${entry.node} `;
+/** `servers 1 and 3` */
+export const serversOf = (nodes: Iterable<number>): string => nodeList(nodes, 'server');
+
+/** `by server 2 at 12.481 s`. A checker that a test file can use passes the word `node`. */
+export function whenAndWhere(
+  entry: { readonly node?: number | undefined; readonly time: number },
+  word: NodeWord = 'server',
+): string {
+  const node = entry.node === undefined ? '' : `by ${word} ${entry.node} `;
   return `${node}at ${formatTime(entry.time)}`;
 }
 

@@ -46,7 +46,10 @@ export const layers = [
 ] as const;
 export type Layer = (typeof layers)[number];
 
-/** A system may add fields of its own, by declaration merging. */
+/**
+ * One thing that a checker found. Code decides by its `kind`, its `nodes`, its times and its `entries`, and never by its texts. A system
+ * may add fields of its own, by declaration merging.
+ */
 export interface Anomaly {
   /** Stable kebab-case id, e.g. `acknowledged-write-lost`. */
   readonly kind: string;
@@ -54,6 +57,10 @@ export interface Anomaly {
   readonly property?: string;
   /** One sentence in the system's words, with client, node and times where they exist. */
   readonly message: string;
+  /** The pieces that add up to a long message. A headline ends after one of them. */
+  readonly clauses?: readonly string[];
+  /** If the message counts lost writes: its description of one such write. The headline takes the count from the `loss` of the check. */
+  readonly example?: string;
   /** Indices of history entries that show it. */
   readonly entries: readonly number[];
   /** Nanoseconds of the first bad moment, where one exists. */

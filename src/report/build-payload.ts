@@ -6,8 +6,8 @@ import type { HistoryEntry } from '../checker/history.ts';
 import { propertyOfCheck } from '../checker/properties.ts';
 import { isAnswered } from '../harness/facts/answered.ts';
 import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
+import { operationText } from '../harness/judge/finding-text.ts';
 import { beginningOf } from '../harness/judge/met-faults.ts';
-import { operationText } from '../harness/judge/scene.ts';
 import { exampleOf } from '../harness/messages/mentions.ts';
 import type { MessageTrace } from '../harness/messages/message-trace.ts';
 import { needOf } from '../harness/shrink/likelihood.ts';
@@ -51,19 +51,23 @@ export function buildPayload(input: ReportInput): Payload {
   const { spans, marks } = serverTimeline(input.events, end);
   const failure = failureOf(input);
   const example = failure?.example;
+  const nodeWord = nodeWordOf(input.plan);
   const found = input.result.checks.flatMap((check) => check.anomalies);
   return {
     v: PAYLOAD_VERSION,
     end,
     nodes: input.result.nodes,
-    nodeWord: nodeWordOf(input.plan),
+    nodeWord,
     operations: operationColumns(operations, dictionary),
     faults: input.result.faults.map((fault) => payloadFault(fault, input.result)),
     spans: spans.length > 0 ? spans : askedRoles(input, end),
     marks,
     anomalies,
     main: failure === undefined ? -1 : found.indexOf(failure.anomaly),
-    example: example === undefined ? null : { ...exampleOf(example), text: operationText(example) },
+    example:
+      example === undefined
+        ? null
+        : { ...exampleOf(example), text: operationText(example, nodeWord) },
     cut: failure === undefined ? null : cutOf(failure, input.result.nodes),
     messageTrace: input.messageTrace === undefined ? null : printableTrace(input.messageTrace),
     loss: payloadLoss(input),

@@ -1,7 +1,7 @@
 /** What the page says and shows of lost writes. */
 
 import { violationsIn } from '../checker/findings.ts';
-import { amountOfLoss } from '../harness/judge/headline.ts';
+import { amountOfLoss } from '../harness/judge/finding-text.ts';
 import { timesOfLoss } from '../harness/judge/losses.ts';
 import type { ReportInput } from './input.ts';
 import type { PayloadLoss } from './payload.ts';

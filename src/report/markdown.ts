@@ -2,7 +2,7 @@
 
 import { markdownTable } from 'markdown-table';
 import { counted, formatCount } from '../base/counted.ts';
-import { nodeWord } from '../base/node-word.ts';
+import type { NodeWord } from '../base/node-word.ts';
 import { plainLines } from '../base/plain-text.ts';
 import { verdicts } from '../checker/verdict.ts';
 import type { RunResult, Verdict } from '../harness/interfaces/result.ts';
@@ -65,14 +65,14 @@ function bullet(text: string): string {
     : `* ${escape(text)}`;
 }
 
-export function renderMarkdown(result: RunResult): string {
+export function renderMarkdown(result: RunResult, word: NodeWord): string {
   const parts = [title(result.verdict, result.sentence, verdictTitle(result))];
   const others = result.reasons.filter((reason) => !result.sentence.endsWith(reason));
-  const reasons = [...others, ...describeLikelihood(result)];
+  const reasons = [...others, ...describeLikelihood(result, word)];
   if (reasons.length > 0) parts.push(reasons.map(bullet).join('\n'), '');
   const subject =
     searchNameOf(result) ??
-    `${counted(result.nodes, nodeWord())}, faults ${result.nemesis.join(', ') || 'none'}`;
+    `${counted(result.nodes, word)}, faults ${result.nemesis.join(', ') || 'none'}`;
   parts.push(
     `${escape(result.workload)} in ${result.world}, ${escape(subject)}, seed ${code(result.seed)}, plan ${code(result.planHash)}`,
     '',

@@ -1,7 +1,7 @@
 /** The report of many runs: their verdicts, what was tested, and the most important run in full. */
 
 import { counted, formatCount } from '../base/counted.ts';
-import { nodeWord } from '../base/node-word.ts';
+import { nodeWordOf } from '../base/node-word.ts';
 import { verdicts } from '../checker/verdict.ts';
 import { hasCounted } from '../harness/interfaces/result.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
@@ -61,7 +61,7 @@ function triageBanner(input: PortfolioReportInput, isTold = false): Html {
   const failed = failures.reduce((sum, { count }) => sum + count, 0);
   const tally = `${formatCount(failed)} of ${counted(rows.length, 'run')} failed.`;
   return html`<div class="verdict failure ${verdict}"><h1 class="whole-job">${verdictIcon(verdict)}
-<b>${verdictTitle(input)}.</b> ${decisiveGroup(input) === undefined ? sentence : tally}</h1>${triageList(failures, input.plantedBugs, isTold ? decisiveGroup(input) : undefined)}</div>`;
+<b>${verdictTitle(input)}.</b> ${decisiveGroup(input) === undefined ? sentence : tally}</h1>${triageList(failures, isTold ? decisiveGroup(input) : undefined)}</div>`;
 }
 
 /** Returns the run that shows the violation, as in the report of one run. */
@@ -71,7 +71,7 @@ function failingRun(input: PortfolioReportInput): Html | undefined {
     return undefined;
   const shrunk = decisiveGroup(input)?.shrunk;
   const { workload, nodes, world } = focus.result;
-  const subject = searchNameOf(focus.result) ?? counted(nodes, nodeWord());
+  const subject = searchNameOf(focus.result) ?? counted(nodes, nodeWordOf(focus.plan));
   const which = `The first failure (${workload}, ${subject}, ${world})`;
   const how = shrunk && `, shrunk to ${shrunk.size}`;
   const note = html`<span>${which}${how}</span>`;

@@ -5,7 +5,7 @@
 
 import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
-import { nodeWord } from '../base/node-word.ts';
+import { type NodeWord, nodeWordOf } from '../base/node-word.ts';
 import { sentenceCase } from '../checker/report.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import { hasCounted, type RunResult } from '../harness/interfaces/result.ts';
@@ -87,14 +87,14 @@ const sectionLinks = [
 
 const SUBTITLE_FAULTS_MAX = 6;
 
-export function runSubtitle({ result }: ReportInput): string {
+export function runSubtitle({ plan, result }: ReportInput): string {
   const search = searchNameOf(result);
   if (search !== undefined) return `${result.workload} · ${search} · ${result.world}`;
   const fits = (names: readonly string[]): boolean => names.length <= SUBTITLE_FAULTS_MAX;
   const ran = [...new Set(result.faults.map(({ kind }) => kind))];
   const named = [result.nemesis, ran].find(fits)?.join(', ');
   const faults = named === '' ? 'no faults' : (named ?? `${ran.length} kinds of faults`);
-  return `${result.workload} · ${faults} · ${counted(result.nodes, nodeWord())} · ${result.world}`;
+  return `${result.workload} · ${faults} · ${counted(result.nodes, nodeWordOf(plan))} · ${result.world}`;
 }
 
 /** A violation is told first in words, and then by the timeline and the logs. Everything else is folded below them. */
@@ -129,7 +129,7 @@ function failureHeadline(input: ReportInput, failure: Failure, note: Html): Html
   return html`<div id="story" class="verdict failure ${isPlanted ? 'planted' : verdict}">
 <p class="kind">${verdictIcon(verdict)}<b>${verdictTitle(result)}</b>
 ${isPlanted ? html`<span title="${plantedMeaning}">${plantedBugs.join(', ')}</span>` : ''}${note}</p>
-<h1>${propertySentence(propertyOf(result), failure.headline)}</h1>
+<h1>${propertySentence(propertyOf(result), failure.statement)}</h1>
 ${failure.detail === '' ? '' : html`<p id="detail">${sentenceCase(failure.detail)}</p>`}
 <ul id="reasons">${reasonsOf(input).map((reason) => html`<li>${reason}</li>`)}</ul>
 ${sourceLines(result)}${[result.replay.slice(0, 1), debugCommandOf(input) ?? []].flat().map(commandBox)}</div>`;
@@ -203,12 +203,13 @@ function messagesPart({ messageTrace }: ReportInput): Html {
 const overviewPart = html`<div class="script"><h3>The whole run <span class="quiet">click to move the window above</span></h3>
 <div class="canvas-box"><canvas id="overview" role="img" aria-label="Faults, lost writes, latency and rate over the whole run"></canvas></div></div>`;
 
-const logsPart =
-  (): Html => html`<div id="logs" class="script"><div class="toolbar"><h3>Logs at <output></output> <span class="quiet">click the timeline to choose a moment</span></h3>
-<select aria-label="Whose lines"><option value="">all ${nodeWord()}s</option></select><label><input type="checkbox"> debug lines</label></div>
+const logsPart = (
+  word: NodeWord,
+): Html => html`<div id="logs" class="script"><div class="toolbar"><h3>Logs at <output></output> <span class="quiet">click the timeline to choose a moment</span></h3>
+<select aria-label="Whose lines"><option value="">all ${word}s</option></select><label><input type="checkbox"> debug lines</label></div>
 <div class="logs"><div class="mono" tabindex="0"></div></div></div>`;
 
-function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
+function nodesPart({ plan, output = [], result: { nodeFiles } }: ReportInput): Html {
   const logs =
     output.length === 0
       ? ''
@@ -217,7 +218,7 @@ function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
     nodeFiles === undefined
       ? ''
       : html`<p id="node-files" class="quiet">The directory of each node N, with its data, is kept in <code>${nodeFiles}</code>${logs}.</p>`;
-  return html`${logsPart()}${files}`;
+  return html`${logsPart(nodeWordOf(plan))}${files}`;
 }
 
 /** With a failure the logs follow the picture, and the tools are folded. A behaviour has steps in place of a time axis. */

@@ -1,7 +1,7 @@
 /** The parts of the page that stand without JavaScript. */
 
 import { counted, formatCount } from '../base/counted.ts';
-import { nodeWord } from '../base/node-word.ts';
+import { type NodeWord, nodeWordOf } from '../base/node-word.ts';
 import { violationsIn } from '../checker/findings.ts';
 import type { HistoryEntry } from '../checker/history.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
@@ -9,7 +9,7 @@ import { availability } from '../harness/facts/answered.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
 import { explanationOf } from '../harness/judge/failure-groups.ts';
-import { circumstancesOf } from '../harness/judge/violation-text.ts';
+import { circumstancesOf } from '../harness/judge/finding-text.ts';
 import { clientLabel, formatDuration, formatShare, formatTime } from './format.ts';
 import { escapeText, Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';
@@ -33,22 +33,24 @@ export function whySection(input: ReportInput): Html {
     if (operation.completion !== undefined) byEntry.set(operation.completion.index, operation);
   }
   const timeOf = anomalyTimes(input);
+  const word = nodeWordOf(input.plan);
   let number = 0;
   const cards: Html[] = [];
   for (const [rank, check] of result.checks.filter(hasAnomalies).entries()) {
     const listed = check.anomalies
       .slice(0, ANOMALIES_LISTED_MAX)
-      .map((anomaly, position) => anomalyCard(check, anomaly, number + position, byEntry, timeOf));
+      .map((anomaly, position) =>
+        anomalyCard(check, anomaly, number + position, byEntry, timeOf, word),
+      );
     number += check.anomalies.length;
     // Open one example of each of the first checkers. The others open with a click.
     const open = rank < CHECKERS_OPEN_MAX ? 1 : 0;
     cards.push(...listed.slice(0, open), moreAnomalies(check, listed.slice(open), open));
   }
   // The headline has the first reason and its circumstances, and the cards have the reasons of the checkers.
-  const told = circumstancesOf(violationsIn(result.checks), {
-    history: input.history,
-    faults: result.faults,
-  });
+  const run = { history: input.history, faults: result.faults };
+  const told = circumstancesOf(violationsIn(result.checks), run, word);
+  const { detail } = explanationOf(result, word);
   const shownMessages = result.checks.flatMap(({ anomalies }) =>
     anomalies.map(({ message }) => message),
   );
@@ -56,7 +58,7 @@ export function whySection(input: ReportInput): Html {
     (reason) =>
       !result.sentence.endsWith(reason) &&
       !told.includes(reason) &&
-      reason !== explanationOf(result).detail &&
+      reason !== detail &&
       !shownMessages.some((message) => reason.endsWith(message)),
   );
   if (reasons.length === 0 && cards.length === 0) return html``;
@@ -88,6 +90,7 @@ function anomalyCard(
   number: number,
   byEntry: ReadonlyMap<number, ReportOperation>,
   timeOf: (anomaly: Anomaly) => number,
+  word: NodeWord,
 ): Html {
   const shown = new Set<ReportOperation>();
   for (const index of anomaly.entries) {
@@ -101,7 +104,7 @@ function anomalyCard(
     anomaly.zxid === undefined ? undefined : html`zxid <code>${anomaly.zxid}</code>`,
     anomaly.nodes === undefined || anomaly.nodes.length === 0
       ? undefined
-      : html`${nodeWord()} <b>${anomaly.nodes.join(', ')}</b>`,
+      : html`${word} <b>${anomaly.nodes.join(', ')}</b>`,
   ].filter((fact) => fact !== undefined);
   return html`<article class="anomaly" id="anomaly-${number + 1}">
 <header><span class="flag">${number + 1}</span><h3>${anomaly.kind}</h3>

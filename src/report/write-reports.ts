@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { inWordsOf } from '../base/node-word.ts';
+import { nodeWordOf } from '../base/node-word.ts';
 import { type ComparisonInput, renderComparison } from './comparison/index.ts';
 import type { PortfolioReportInput, ReportInput, ToleranceReportInput } from './input.ts';
 import { renderJunit, renderPortfolioJunit, renderToleranceJunit } from './junit.ts';
@@ -23,21 +23,14 @@ function write(
 }
 
 export function writeRunReports(directory: string, input: ReportInput): string {
-  const { result } = input;
-  return inWordsOf(input.plan, () =>
-    write(directory, renderReport(input), renderJunit([result]), renderMarkdown(result)),
-  );
+  const { plan, result } = input;
+  const summary = renderMarkdown(result, nodeWordOf(plan));
+  return write(directory, renderReport(input), renderJunit([result]), summary);
 }
 
 export function writePortfolioReports(directory: string, input: PortfolioReportInput): string {
-  return inWordsOf(input.focus?.plan, () =>
-    write(
-      directory,
-      renderPortfolioReport(input),
-      renderPortfolioJunit(input),
-      renderPortfolioMarkdown(input),
-    ),
-  );
+  const page = renderPortfolioReport(input);
+  return write(directory, page, renderPortfolioJunit(input), renderPortfolioMarkdown(input));
 }
 
 export function writeToleranceReports(directory: string, input: ToleranceReportInput): string {

@@ -105,7 +105,7 @@ const safeguards = {
     ['check of the last zxid', 'damage-to-two', '< lastFlushed', '< 0'],
     ['check of the first zxid', 'crash-in-sync', 'first < 0'],
     ['check for a snapshot in a gap', 'other-files', 'counterOf(next) === 1'],
-    ['check for a bad end', 'other-files', "end.reason.startsWith('bad-')"],
+    ['check for a bad end', 'other-files', 'DAMAGED_ENDS.includes(end.reason)'],
   ],
   recovery: [
     ['check for the mark of damage', 'crash-in-repair', "before.health === 'damaged'"],

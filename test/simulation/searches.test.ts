@@ -70,7 +70,7 @@ test('the reports of a search name it, and no number of servers, because each ca
     run({ ...plan, search: { ...plan.search, cases: 1 } }),
   );
   expect(runSubtitle({ result })).toBe('search · election · simulation');
-  expect(renderMarkdown(result)).toContain('search in simulation, election, seed');
+  expect(renderMarkdown(result, 'server')).toContain('search in simulation, election, seed');
 });
 
 test('the searches are drawn again from their seeds', () => {

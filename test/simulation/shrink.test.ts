@@ -39,7 +39,7 @@ test('a shrunk run names the fault that it needs, and became certain at it', asy
   const { faults, certainty } = run.result;
   expect([isMinimal, faults.map(({ id }) => id)]).toEqual([true, ['pause']]);
   expect(certainty?.time).toBe((faults[0]?.applied as number) + 1000);
-  expect(describeLikelihood(run.result)).toEqual([
+  expect(describeLikelihood(run.result, 'server')).toEqual([
     expect.stringMatching(/^pause of server 1 at \S+ s is needed: 0 of 10 runs fail without it$/),
     'with it, 10 of 10 runs with other seeds fail',
     expect.stringMatching(

@@ -2,11 +2,13 @@
  * Checks recipes for clients that meet. What a client did is known in the order of zxids (`workloads/coordination/workload.ts`), so
  * that no clock is compared.
  */
+
 import { parseHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
@@ -100,7 +102,7 @@ export function checkBarriers(operations: readonly Operation[]): CheckResult {
     if (keeper === undefined) continue;
     findings.add({
       kind: 'passed-early',
-      message: `${who(pass)} passed ${pass.key}, which ${who(keeper)} kept closed`,
+      ...inClauses(`${who(pass)} passed ${pass.key}`, `, which ${who(keeper)} kept closed`),
       entries: [keeper.entry.index, pass.entry.index],
       time: pass.entry.time,
     });
@@ -135,7 +137,7 @@ export function checkNoticedChanges(operations: readonly Operation[]): CheckResu
     if (wrong === undefined) continue;
     findings.add({
       kind: 'change-not-noticed',
-      message: `the recipe ${f} of ${who({ entry })} at ${key} went wrong: ${wrong}`,
+      ...inClauses(`the recipe ${f} of ${who({ entry })} at ${key} went wrong`, `: ${wrong}`),
       entries: [invoke.index, entry.index],
       time: entry.time,
     });
@@ -152,7 +154,7 @@ export function checkLeftBehind(operations: readonly Operation[]): CheckResult {
     if (!Array.isArray(left) || left.length === 0) continue;
     findings.add({
       kind: 'node-left-behind',
-      message: `${who({ entry })} had ended all recipes, and still had ${left.join(', ')}`,
+      ...inClauses(`${who({ entry })} had ended all recipes`, `, and still had ${left.join(', ')}`),
       entries: [entry.index],
       time: entry.time,
     });

@@ -10,6 +10,7 @@ import { counterModel } from '../../src/checker/models/counter.ts';
 import { callOf, type Model } from '../../src/checker/models/model.ts';
 import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
@@ -83,7 +84,10 @@ export function checkCounterBounds(operations: readonly Operation[]): CheckResul
           : {
               ...anomaly,
               kind: 'duplicated-increment',
-              message: `${message}; the first result that was too high went to ${clientOf(first)} ${whenAndWhere(first)}`,
+              ...inClauses(
+                message,
+                `; the first result that was too high went to ${clientOf(first)} ${whenAndWhere(first)}`,
+              ),
               entries: [first.index, entry.index],
               time: first.time,
             },

@@ -13,6 +13,7 @@ import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
@@ -85,10 +86,10 @@ export function checkTerms(operations: readonly Operation[]): CheckResult {
         step.kind === 'act' ? ['deposed-leader-acted', 'acted'] : ['record-order', 'was recorded'];
       findings.add({
         kind,
-        message:
-          `the leader with token ${formatHex(step.token)} (${clientOf(step.entry)}) ${what} at zxid ` +
-          `${formatHex(step.zxid)}, ${whenAndWhere(step.entry)}, after the leader with token ` +
-          `${formatHex(newest.token)} (${clientOf(newest.entry)}) had been recorded`,
+        ...inClauses(
+          `the leader with token ${formatHex(step.token)} (${clientOf(step.entry)}) ${what} at zxid ${formatHex(step.zxid)}, ${whenAndWhere(step.entry)}`,
+          `, after the leader with token ${formatHex(newest.token)} (${clientOf(newest.entry)}) had been recorded`,
+        ),
         entries: [newest.entry.index, step.entry.index],
         time: step.entry.time,
         zxid: formatHex(step.zxid),
@@ -100,9 +101,10 @@ export function checkTerms(operations: readonly Operation[]): CheckResult {
     if (field(completion.value, 'isRefused') !== false) continue;
     findings.add({
       kind: 'resigned-leader-acted',
-      message:
-        `${clientOf(completion)} had resigned, and still acted as the leader with token ` +
-        `${textField(completion.value, 'token')} at zxid ${completion.zxid}, ${whenAndWhere(completion)}`,
+      ...inClauses(
+        `${clientOf(completion)} had resigned`,
+        `, and still acted as the leader with token ${textField(completion.value, 'token')} at zxid ${completion.zxid}, ${whenAndWhere(completion)}`,
+      ),
       entries: [completion.index],
       time: completion.time,
       ...(completion.zxid === undefined ? {} : { zxid: completion.zxid }),

@@ -22,6 +22,7 @@ import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { pairOperations } from '../../src/checker/pairing.ts';
 import { Findings, field, formatTime, textField } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
@@ -124,7 +125,10 @@ export function checkEditLog(operations: readonly Operation[]): CheckResult {
     if (other !== undefined) {
       findings.add({
         kind: 'edit-written-twice',
-        message: `edit ${edit.txid} was written twice: by ${describeWriter(other)} and by ${describeWriter(edit)}`,
+        ...inClauses(
+          `edit ${edit.txid} was written twice`,
+          `: by ${describeWriter(other)} and by ${describeWriter(edit)}`,
+        ),
         entries: [other.entry.index, edit.entry.index],
         time: edit.entry.time,
       });
@@ -150,10 +154,11 @@ function judgeEpoch(findings: Findings, edit: Act, stands: readonly Act[]): void
   const name = successor?.name ?? textField(promised, 'name') ?? 'another name node';
   findings.add({
     kind: 'old-epoch-written',
-    message:
-      `${edit.name} wrote edit ${edit.txid} in epoch ${edit.epoch} at ${formatTime(edit.entry.time)}, but the journals ` +
-      `had promised epoch ${epoch} to ${name} before: ` +
-      `they took an edit of an old epoch`,
+    ...inClauses(
+      `${edit.name} wrote edit ${edit.txid} in epoch ${edit.epoch} at ${formatTime(edit.entry.time)}`,
+      `, but the journals had promised epoch ${epoch} to ${name} before`,
+      ': they took an edit of an old epoch',
+    ),
     entries: [
       ...(successor === undefined ? [] : [successor.entry.index]),
       edit.invoke.index,
@@ -208,7 +213,10 @@ function judgeRecovered(
             : `that of ${describeWriter(other)}`;
     findings.add({
       kind: 'edit-lost',
-      message: `edit ${edit.txid} of ${describeWriter(edit)} is lost: the recovered log has ${instead} in its place`,
+      ...inClauses(
+        `edit ${edit.txid} of ${describeWriter(edit)} is lost`,
+        `: the recovered log has ${instead} in its place`,
+      ),
       entries: [...(other === undefined ? [] : [other.entry.index]), edit.entry.index, final.index],
       time: edit.entry.time,
     });
@@ -251,10 +259,11 @@ export function checkFencing(operations: readonly Operation[]): CheckResult {
     }
     findings.add({
       kind: 'active-not-fenced',
-      message:
-        `${read.name} (epoch ${read.epoch}) answered a read as the active name node at ` +
-        `${formatTime(read.entry.time)}, but ${successor.name} had become active in epoch ${successor.epoch} at ` +
-        `${formatTime(successor.entry.time)}: no controller had fenced ${read.name}`,
+      ...inClauses(
+        `${read.name} (epoch ${read.epoch}) answered a read as the active name node at ${formatTime(read.entry.time)}`,
+        `, but ${successor.name} had become active in epoch ${successor.epoch} at ${formatTime(successor.entry.time)}`,
+        `: no controller had fenced ${read.name}`,
+      ),
       entries: [successor.entry.index, read.invoke.index, read.entry.index],
       time: read.entry.time,
     });
@@ -295,9 +304,10 @@ function judgeSkipped(
     if (isExplained) continue;
     findings.add({
       kind: 'fencing-skipped',
-      message:
-        `${next.name} became active in epoch ${next.epoch} at ${formatTime(next.entry.time)} and did not fence ` +
-        `${earlier.name}, which was active since epoch ${earlier.epoch} and had not quit in good order`,
+      ...inClauses(
+        `${next.name} became active in epoch ${next.epoch} at ${formatTime(next.entry.time)} and did not fence ${earlier.name}`,
+        `, which was active since epoch ${earlier.epoch} and had not quit in good order`,
+      ),
       entries: [earlier.entry.index, next.invoke.index, next.entry.index],
       time: next.entry.time,
     });
@@ -322,9 +332,10 @@ function checkFailover(
   if (isOwed && stands.length > 0 && !stands.some(({ completion }) => completion?.type === 'ok')) {
     findings.add({
       kind: 'no-active-name-node',
-      message:
-        `no name node became active from ${formatTime(phase.from)} to ${formatTime(phase.until)} in ` +
-        `${stands.length} attempts, though every server served without a fault`,
+      ...inClauses(
+        `no name node became active from ${formatTime(phase.from)} to ${formatTime(phase.until)} in ${stands.length} attempts`,
+        ', though every server served without a fault',
+      ),
       entries: stands.map(({ invoke }) => invoke.index).slice(0, 20),
       time: phase.from,
     });

@@ -12,6 +12,7 @@ import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { pairOperations } from '../../src/checker/pairing.ts';
 import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
@@ -122,9 +123,10 @@ function checkFencedStore(grants: readonly Grant[], stores: readonly Store[]): C
     const { token, entry } = store;
     findings.add({
       kind: 'stale-token-accepted',
-      message:
-        `the fenced store accepted the stale token ${formatHex(token)} of ${clientOf(entry)} ` +
-        `${whenAndWhere(entry)}: ${reason.why}`,
+      ...inClauses(
+        `the fenced store accepted the stale token ${formatHex(token)} of ${clientOf(entry)} ${whenAndWhere(entry)}`,
+        `: ${reason.why}`,
+      ),
       entries: [...reason.entries, store.operation.invoke.index, entry.index],
       time: entry.time,
       zxid: formatHex(token),

@@ -14,6 +14,7 @@ import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { duplicate } from '../../src/checker/jepsen/elements.ts';
 import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { type RecoveryPhase, recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
@@ -210,9 +211,10 @@ function judgeEmpty(
     if (emptyAt < until) continue;
     findings.add({
       kind: 'false-empty',
-      message:
-        `${clientOf(completion)} found the queue empty ${whenAndWhere(completion)}, and it had an item in every ` +
-        `state from zxid ${formatHex(from)} on`,
+      ...inClauses(
+        `${clientOf(completion)} found the queue empty ${whenAndWhere(completion)}`,
+        `, and it had an item in every state from zxid ${formatHex(from)} on`,
+      ),
       entries: [completion.index],
       time: completion.time,
     });

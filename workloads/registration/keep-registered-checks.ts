@@ -9,6 +9,7 @@
 import type { Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 
 export function checkKeptRegistration(operations: readonly Operation[]): CheckResult {
   const findings = new Findings();
@@ -20,10 +21,11 @@ export function checkKeptRegistration(operations: readonly Operation[]): CheckRe
     const { time } = completion;
     const unlistedMs = field(completion.value, 'unlistedMs');
     if (typeof unlistedMs === 'number') {
-      const message =
-        `${client} had a session and kept its registration, but its node was missing for ` +
-        `${Math.round(unlistedMs)} ms and was not created again`;
-      findings.add({ kind: 'provider-not-listed-again', message, entries, time });
+      const wording = inClauses(
+        `${client} had a session and kept its registration`,
+        `, but its node was missing for ${Math.round(unlistedMs)} ms and was not created again`,
+      );
+      findings.add({ kind: 'provider-not-listed-again', ...wording, entries, time });
     } else if (completion.error === 'NodeExists') {
       const message = `${client} was refused its own name, which its earlier session still held`;
       findings.add({ kind: 'provider-refused', message, entries, time });

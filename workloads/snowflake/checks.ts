@@ -7,6 +7,7 @@ import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, formatTime } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { snowflakeParts } from '../../src/client/core/recipes/snowflake.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
@@ -82,9 +83,10 @@ function addTwice(findings: Findings, id: string, one: Made, other: Made): void 
     `${clientOf(entry)} (maker ${maker}, until ${formatTime(entry.time)})`;
   findings.add({
     kind: 'id-given-twice',
-    message:
-      `worker number ${worker} had two holders for the same time: ` +
-      `${holder(one)} and ${holder(other)} both gave the id ${id}`,
+    ...inClauses(
+      `worker number ${worker} had two holders for the same time`,
+      `: ${holder(one)} and ${holder(other)} both gave the id ${id}`,
+    ),
     entries: [one.entry.index, other.entry.index],
     time: other.entry.time,
   });
@@ -111,7 +113,11 @@ export function checkSegments(operations: readonly Operation[]): CheckResult {
         `${first} to ${last} for ${clientOf(entry)} at ${formatTime(entry.time)}`;
       findings.add({
         kind: 'segment-overlap',
-        message: `the number ${block.first} is in two blocks: ${describe(before)}, and ${describe(block)}`,
+        ...inClauses(
+          `the number ${block.first} is in two blocks`,
+          `: ${describe(before)}`,
+          `, and ${describe(block)}`,
+        ),
         entries: [before.entry.index, block.entry.index],
         time: block.entry.time,
       });

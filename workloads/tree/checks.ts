@@ -1,6 +1,8 @@
 /** Checks of the tree workload that need its history. The contract judges all its requests and watches. */
+
 import type { Checker } from '../../src/checker/checker.ts';
 import { clientOf, Findings, field } from '../../src/checker/report.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { checkReturnedErrors } from '../../src/systems/zookeeper/contract/rules/returned-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
@@ -27,8 +29,11 @@ const alone: Checker<Evidence> = {
       if (type !== 'ok' || noted === undefined) continue;
       findings.looked++;
       if (Array.isArray(noted) && noted.length === 0) continue;
-      const message = `${clientOf(entry)} noted a wrong answer in ${f}: ${JSON.stringify(value)}`;
-      findings.add({ kind: 'wrong-answer', message, entries: [index], time });
+      const wording = inClauses(
+        `${clientOf(entry)} noted a wrong answer in ${f}`,
+        `: ${JSON.stringify(value)}`,
+      );
+      findings.add({ kind: 'wrong-answer', ...wording, entries: [index], time });
     }
     return findings.looked === 0
       ? []

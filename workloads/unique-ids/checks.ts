@@ -7,6 +7,7 @@ import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
+import { inClauses } from '../../src/checker/wording.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
@@ -99,7 +100,10 @@ function add(findings: Findings, kind: string, one: Given, other: Given, why: st
     `${id} (zxid ${formatHex(zxid)}) for ${clientOf(entry)} ${whenAndWhere(entry)}`;
   findings.add({
     kind,
-    message: `${one.operation.key} gave ${describeId(one)} and ${describeId(other)}: ${why}`,
+    ...inClauses(
+      `${one.operation.key} gave ${describeId(one)} and ${describeId(other)}`,
+      `: ${why}`,
+    ),
     entries: [one.entry.index, other.entry.index],
     time: other.entry.time,
     zxid: formatHex(other.zxid),

@@ -7,6 +7,7 @@ import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { clientOf, Findings, formatTime, whenAndWhere } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import { type Discovery, type LookUp, livingDuring, readDiscovery, type Span } from './read.ts';
 
 /** A fault, from the request to its verified heal. */
@@ -139,7 +140,10 @@ function add(
 ): void {
   findings.add({
     kind,
-    message: `${clientOf(invoke)} ${what} (asked at ${formatTime(from)}, answered ${whenAndWhere(answer ?? invoke)})`,
+    ...inClauses(
+      `${clientOf(invoke)} ${what}`,
+      ` (asked at ${formatTime(from)}, answered ${whenAndWhere(answer ?? invoke)})`,
+    ),
     entries: [...entries, invoke.index],
     time: from,
   });

@@ -1,7 +1,9 @@
 /** Judges the operations of each key separately, and merges the results. Jepsen: independent/checker. */
+
 import type { Operation } from '../history.ts';
 import { isRecord } from '../models/forms.ts';
 import { type CheckResult, mergeVerdicts } from '../verdict.ts';
+import { withLabel } from '../wording.ts';
 
 export type JudgeOperations = (operations: readonly Operation[]) => CheckResult;
 
@@ -41,7 +43,8 @@ function withKey(result: CheckResult, key: string | undefined): CheckResult {
   const where = key === undefined ? 'without a key' : `key ${key}`;
   const anomalies = result.anomalies.map((one) => ({
     ...one,
-    message: `${where}: ${one.message}`,
+    ...withLabel(`${where}: `, one),
+    ...(one.example !== undefined && { example: `${where}: ${one.example}` }),
   }));
   return { ...result, summary: `${where}: ${result.summary}`, anomalies };
 }

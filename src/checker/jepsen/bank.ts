@@ -9,6 +9,7 @@ import { admit } from '../input/admit.ts';
 import { checkOptions, FLAG } from '../options.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import { factsOf, isOk, operationText } from './elements.ts';
 
 export interface BankOptions {
@@ -53,7 +54,11 @@ function judgeBank(operations: readonly Operation[], options: BankRules): CheckR
     const problem = problemOf(operation.completion?.value, accounts, options);
     if (problem === undefined) continue;
     const [kind, what] = problem;
-    findings.add({ ...factsOf(operation), kind, message: `${operationText(operation)}: ${what}` });
+    findings.add({
+      ...factsOf(operation),
+      kind,
+      ...inClauses(operationText(operation), `: ${what}`),
+    });
   }
   const result = findings.result('bank', 'reads', 'Every read has the whole total');
   if (result.verdict !== 'pass' || accounts.size > 0) return result;

@@ -9,6 +9,7 @@ import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings, field } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import {
   anomaly,
   endOf,
@@ -55,8 +56,8 @@ function judgeCausalRegister(operations: readonly Operation[]): CheckResult {
     const position = field(completion?.value, 'position');
     const problem = problemOf(f, state, value, link);
     if (problem !== undefined) {
-      const message = `${operationText(operation)} on ${key}: ${problem}`;
-      findings.add({ ...factsOf(operation), kind: 'causality-broken', message });
+      const wording = inClauses(`${operationText(operation)} on ${key}`, `: ${problem}`);
+      findings.add({ ...factsOf(operation), kind: 'causality-broken', ...wording });
     }
     const next = f === 'write' && typeof value === 'number' ? value : state.value;
     states.set(key, { value: next, position, late: state.late });
@@ -141,8 +142,9 @@ function judgeRead(
   }
   const [, missed] = acknowledged.find(([name]) => !seen.has(name)) ?? [];
   if (newest === undefined || missed === undefined || endOf(missed) > newest.invoke.index) return;
-  const message =
-    `${operationText(read)} sees ${operationText(newest)}, but not ${operationText(missed)}, ` +
-    'which had been acknowledged before that was sent';
-  findings.add(anomaly('causal-reverse', message, missed, newest, read));
+  const wording = inClauses(
+    `${operationText(read)} sees ${operationText(newest)}`,
+    `, but not ${operationText(missed)}, which had been acknowledged before that was sent`,
+  );
+  findings.add(anomaly('causal-reverse', wording, missed, newest, read));
 }

@@ -11,6 +11,7 @@ import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import { factsOf, isOk, isRefused, operationText } from './elements.ts';
 
 /** Checks that each read of a counter lies within the bounds that the adds around it allow. */
@@ -35,8 +36,11 @@ function judgeCounterAdds(operations: readonly Operation[]): CheckResult {
     const low = addNumbers(ended.positiveAt(from), began.negativeAt(until));
     const high = addNumbers(began.positiveAt(until), ended.negativeAt(from));
     if (value >= low && value <= high) continue;
-    const message = `${operationText(read)} got ${value}, which is not within ${low} and ${high}`;
-    findings.add({ ...factsOf(read), kind: 'counter-out-of-bounds', message });
+    const wording = inClauses(
+      `${operationText(read)} got ${value}`,
+      `, which is not within ${low} and ${high}`,
+    );
+    findings.add({ ...factsOf(read), kind: 'counter-out-of-bounds', ...wording });
   }
   return findings.result('counter', 'reads', 'Every read lies within its bounds');
 }

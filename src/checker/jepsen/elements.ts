@@ -1,8 +1,10 @@
 /** Functions that Jepsen's checkers share: names for values, and texts for operations. */
+
 import { canonicalText } from '../history/values.ts';
 import type { Operation } from '../history.ts';
 import { clientOf, formatTime } from '../report.ts';
 import type { Anomaly } from '../verdict.ts';
+import { inClauses, type Wording } from '../wording.ts';
 
 /** Values are compared by content, as Clojure and JSON do. */
 export function nameOf(value: unknown): string {
@@ -54,7 +56,7 @@ export function duplicate(
   return {
     ...anomaly(
       kind,
-      `${operationText(write)} took effect more than once: ${message}`,
+      inClauses(`${operationText(write)} took effect more than once`, `: ${message}`),
       write,
       ...reads,
     ),
@@ -65,11 +67,12 @@ export function duplicate(
 /** An anomaly that these operations show. It has the time of the last one. */
 export function anomaly(
   kind: string,
-  message: string,
+  message: string | Wording,
   ...operations: readonly Operation[]
 ): Anomaly {
   const facts = operations.map(factsOf);
   const time = facts.at(-1)?.time;
   const entries = [...new Set(facts.flatMap((fact) => fact.entries))];
-  return { kind, message, entries, ...(time === undefined ? {} : { time }) };
+  const wording = typeof message === 'string' ? { message } : message;
+  return { kind, ...wording, entries, ...(time === undefined ? {} : { time }) };
 }

@@ -8,6 +8,7 @@ import { admit } from '../input/admit.ts';
 import { checkOptions } from '../options.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import { factsOf, isOk, isRefused, nameOf, operationText } from './elements.ts';
 import { answeredFinalReads, isMarkedFinal, nodeNameOf } from './final-reads.ts';
 import { reachableSums, type Sums } from './reachable-sums.ts';
@@ -75,8 +76,8 @@ function checkFinalCounter(
       findings.leaveOpen(`${text}; too many sums are possible to compute them all`);
       continue;
     }
-    const message = `${text}; ${possibleText(certain, possible.length, sums)}`;
-    findings.add({ ...factsOf(read), kind: 'impossible-sum', message });
+    const wording = inClauses(text, `; ${possibleText(certain, possible.length, sums)}`);
+    findings.add({ ...factsOf(read), kind: 'impossible-sum', ...wording });
   }
   if (values.size > 1) findings.count('different final values', values.size);
   const details: FinalCounterDetails = { certain: Number(certain), unanswered: possible.length };

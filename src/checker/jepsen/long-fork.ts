@@ -13,6 +13,7 @@ import { admit } from '../input/admit.ts';
 import { withPairs } from '../input/fork-pairs.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import { factsOf, isOk, isRefused, listOf, nameOf, operationText } from './elements.ts';
 
 interface Group {
@@ -108,8 +109,11 @@ function compare(findings: Findings, less: GroupRead, more: GroupRead): void {
       return;
     }
     const unseen = [...more.seen.keys()].find((name) => !less.seen.has(name));
-    const message = `${both} forked: only the first saw key ${key}, only the second key ${unseen}`;
-    findings.add({ ...facts, entries, kind: 'long-fork', message });
+    const wording = inClauses(
+      `${both} forked`,
+      `: only the first saw key ${key}, only the second key ${unseen}`,
+    );
+    findings.add({ ...facts, entries, kind: 'long-fork', ...wording });
     return;
   }
 }

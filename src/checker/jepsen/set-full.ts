@@ -16,6 +16,7 @@ import { checkOptions, FLAG } from '../options.ts';
 import { produced } from '../produced.ts';
 import { Findings, formatTime } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import {
   anomaly,
   duplicate,
@@ -249,9 +250,8 @@ function judgeLastRead(
     findings.leaveOpen(`element ${name} is in no read, but it may only be late${advice}`);
     return [];
   }
-  const message =
-    `${formatCount(lost.length)} of ${formatCount(known.length)} elements lost${where}; element ${name} is lost: it was known ${sinceText(first)}, ` +
-    `but the ${operationText(read)} does not list it; ${seen}${advice}`;
+  const count = `${formatCount(lost.length)} of ${formatCount(known.length)} elements lost${where}`;
+  const evidence = `element ${name} is lost: it was known ${sinceText(first)}, but the ${operationText(read)} does not list it; ${seen}${advice}`;
   const story = lost.slice(0, MAX_LISTED).map((one) => `lost: ${operationText(one.add)}`);
   if (lost.length > MAX_LISTED) {
     story.push(
@@ -259,7 +259,8 @@ function judgeLastRead(
     );
   }
   findings.add({
-    ...anomaly('element-lost', message, add, knownBy, read),
+    ...anomaly('element-lost', inClauses(count, `; ${evidence}`), add, knownBy, read),
+    example: nodeName === undefined ? evidence : `on node ${nodeName}, ${evidence}`,
     // The fault that lost the element is near its add, long before the read.
     time: (add.completion ?? add.invoke).time,
     ...(node === undefined ? {} : { nodes: [node] }),
@@ -271,8 +272,11 @@ function judgeLastRead(
 function reportStale(findings: Findings, element: Element): void {
   const { name, add, knownBy = add, absent } = element;
   if (absent === undefined) return;
-  const message = `${operationText(absent)} does not list ${name}, which was known ${sinceText(element)}`;
-  findings.add(anomaly('element-stale', message, add, knownBy, absent));
+  const wording = inClauses(
+    `${operationText(absent)} does not list ${name}`,
+    `, which was known ${sinceText(element)}`,
+  );
+  findings.add(anomaly('element-stale', wording, add, knownBy, absent));
 }
 
 function sinceText(element: Element): string {

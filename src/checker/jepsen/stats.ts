@@ -42,7 +42,9 @@ export function checkUnhandledErrors(recorded: Recorded, known: ReadonlySet<stri
     if (!first.has(error)) first.set(error, entry);
   }
   for (const [error, entry] of first) {
-    findings.leaveOpen(`unhandled error ${error}, first of ${entry.f} ${whenAndWhere(entry)}`);
+    findings.leaveOpen(
+      `unhandled error ${error}, first of ${entry.f} ${whenAndWhere(entry, 'node')}`,
+    );
   }
   return findings.result('unhandled-errors', 'completions', 'All errors are known ones');
 }

@@ -15,6 +15,7 @@ import { admit } from '../input/admit.ts';
 import { checkOptions, FLAG } from '../options.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import {
   anomaly,
   duplicate,
@@ -164,8 +165,12 @@ function judgeMissing(
       acknowledged === 1
         ? ' and never came out'
         : `, and of ${formatCount(acknowledged)} equal values ${out} came out`;
-    const message = `${operationText(put)} was acknowledged${fate}; ${formatCount(missing)} of ${formatCount(all)} values are missing${but}`;
-    findings.add({ ...factsOf(put), kind: 'value-lost', message });
+    const wording = inClauses(
+      `${operationText(put)} was acknowledged${fate}`,
+      `; ${formatCount(missing)} of ${formatCount(all)} values are missing`,
+      but,
+    );
+    findings.add({ ...factsOf(put), kind: 'value-lost', ...wording });
   }
 }
 

@@ -4,6 +4,7 @@ import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import { endOf, factsOf, isOk, nameOf, operationText } from './elements.ts';
 
 /** Checks that no two operations of the kind `f` return the same id. */
@@ -31,7 +32,11 @@ function judgeUniqueIds(operations: readonly Operation[], f = 'generate'): Check
       ...factsOf(other),
       entries: [...factsOf(before).entries, ...factsOf(operation).entries],
       kind: 'id-twice',
-      message: `the id ${id} was returned twice: ${operationText(one)}, and ${operationText(other)}`,
+      ...inClauses(
+        `the id ${id} was returned twice`,
+        `: ${operationText(one)}`,
+        `, and ${operationText(other)}`,
+      ),
     });
   }
   return findings.result('unique-ids', 'ids', 'Every id was given once');

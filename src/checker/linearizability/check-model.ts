@@ -1,17 +1,21 @@
 /** The linearizability of paired operations as one check of a run: every violation in one sentence. */
 
 import { formatCount } from '../../base/counted.ts';
+import type { NodeWord } from '../../base/node-word.ts';
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/model.ts';
 import { describeOp } from '../models/model.ts';
 import { produced } from '../produced.ts';
 import { clientOf, whenAndWhere } from '../report.ts';
 import type { Anomaly, CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import { checkLinearizable, type LinearizabilityOptions, type PartitionResult } from './check.ts';
 
 export interface ModelCheckOptions extends LinearizabilityOptions {
   /** Further fields of an anomaly, by the key that it concerns. */
   readonly factsOf?: (key: string) => Partial<Anomaly>;
+  /** What the messages call a node. Default: `node`. */
+  readonly nodeWord?: NodeWord;
 }
 
 /** A longer list in the headline would hide the violation. The report has all of them. */
@@ -21,12 +25,12 @@ const MAX_NAMED = 8;
 export function checkModel(
   operations: readonly Operation[],
   model: Model,
-  { factsOf = () => ({}), ...options }: ModelCheckOptions = {},
+  { factsOf = () => ({}), nodeWord = 'node', ...options }: ModelCheckOptions = {},
 ): CheckResult {
   return produced(() => {
     const result = checkLinearizable(operations, model, options);
     const anomalies = result.partitions.flatMap((part) => {
-      const anomaly = anomalyOf(part, model);
+      const anomaly = anomalyOf(part, model, nodeWord);
       return anomaly === undefined ? [] : [{ ...anomaly, ...factsOf(part.key) }];
     });
     const looked = operations.filter(({ completion }) => completion?.type === 'ok').length;
@@ -71,7 +75,7 @@ function unknownSummary(partitions: readonly PartitionResult[]): string {
   return 'the budget ran out';
 }
 
-function anomalyOf(part: PartitionResult, model: Model): Anomaly | undefined {
+function anomalyOf(part: PartitionResult, model: Model, word: NodeWord): Anomaly | undefined {
   if (part.verdict !== 'non-linearizable') return undefined;
   const { blocked: found, explanation, reasons, key } = part;
   const blocked = explanation?.blocked ?? found;
@@ -80,7 +84,10 @@ function anomalyOf(part: PartitionResult, model: Model): Anomaly | undefined {
   const together = core
     .filter((call) => call !== blocked)
     .map((call) => `${describeOp(model, call)} (${clientOf(call.operation.invoke)})`);
-  const why = reasons[0] === undefined ? '' : `${reasons[0]}: `;
+  const [why] = reasons;
+  const misfit =
+    `${describeOp(model, blocked)} of ${clientOf(entry)}${on(key)}, answered ` +
+    `${whenAndWhere(entry, word)}, fits no order of the operations`;
   // The operations before the blocked one say most.
   const others = together.length - MAX_NAMED;
   const named =
@@ -88,9 +95,7 @@ function anomalyOf(part: PartitionResult, model: Model): Anomaly | undefined {
   const against = named.length === 0 ? '' : `; it contradicts ${named.join(', ')}`;
   return {
     kind: 'non-linearizable',
-    message:
-      `${why}${describeOp(model, blocked)} of ${clientOf(entry)}${on(key)}, answered ` +
-      `${whenAndWhere(entry)}, fits no order of the operations${against}`,
+    ...(why === undefined ? inClauses(misfit, against) : inClauses(why, `: ${misfit}`, against)),
     entries: core.flatMap(({ operation }) => {
       const { invoke, completion } = operation;
       return completion === undefined ? [invoke.index] : [invoke.index, completion.index];

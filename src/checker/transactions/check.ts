@@ -55,6 +55,8 @@ export interface TransactionAnomaly {
   readonly rulesOut: IsolationLevel;
   /** Describes what happened, sentence by sentence. The first sentence names the cause. */
   readonly why: readonly string[];
+  /** The steps that matter of T1, T2 …, as far as `why` lists them. */
+  readonly steps: readonly string[];
   /** Rows of the history: T1, T2 … */
   readonly rows: readonly number[];
 }
@@ -153,9 +155,12 @@ function judge(
 function anomaly(
   name: AnomalyName,
   rows: readonly number[],
-  why: readonly string[],
+  steps: readonly string[],
+  reasons: readonly string[],
 ): TransactionAnomaly {
-  return { name, rulesOut: weakestAgainst(name), why: [meaningOf(name), ...why], rows };
+  const members = steps.map((text, at) => `T${at + 1}: ${text}`);
+  const why = [meaningOf(name), ...members, ...reasons];
+  return { name, rulesOut: weakestAgainst(name), why, steps, rows };
 }
 
 /** A few of the transactions that have no order, and the reason. */
@@ -170,11 +175,11 @@ function contradiction(
   assert(!hasOrder(history, core, rules), 'the transactions of an explanation have an order', {
     rows,
   });
-  const { sentences, misses } = explain(history, core, rules);
+  const { members, sentences, misses } = explain(history, core, rules);
   const weakest = isolationLevels.find(
     (level) => isAtLeast(rules.level, level) && !hasOrder(history, core, { level, order: 'any' }),
   );
-  return anomaly(nameOf(weakest, misses), rows, sentences);
+  return anomaly(nameOf(weakest, misses), rows, members, sentences);
 }
 
 /**
@@ -199,7 +204,7 @@ function nameOf(weakest: IsolationLevel | undefined, misses: number): AnomalyNam
 }
 
 const badReads = ({ badReads: found }: Recovered): readonly TransactionAnomaly[] =>
-  found.map(({ name, rows, why }) => anomaly(name, rows, [`T1 ${why}`]));
+  found.map(({ name, rows, why }) => anomaly(name, rows, [], [`T1 ${why}`]));
 
 /** Transactions that read the same version of a key and wrote the next one. */
 function lostUpdates(recovered: Recovered): readonly TransactionAnomaly[] {
@@ -220,16 +225,16 @@ function lostUpdates(recovered: Recovered): readonly TransactionAnomaly[] {
   }
   return [...updates].map(([seen, [...rows]]) => {
     const name = recovered.keys[recovered.keyOf(seen)];
-    const members = rows.map((row, at) => {
+    const members = rows.map((row) => {
       const micros = recovered.microsOf(row).filter((micro) => isSameKey(micro[1], name));
-      return `T${at + 1}: ${micros.map(showMicro).join(', ')}`;
+      return micros.map(showMicro).join(', ');
     });
     const end = `all saw the same ${showKey(name)}, though all but the first had to see another one's write`;
     const writer = recovered.writerOf(seen);
     if (writer === BEGINNING || rows.includes(recovered.rowOf(writer))) {
-      return anomaly('lost-update', rows, [...members, end]);
+      return anomaly('lost-update', rows, members, [end]);
     }
     const source = `T${rows.length + 1} wrote what they saw`;
-    return anomaly('lost-update', [...rows, recovered.rowOf(writer)], [...members, end, source]);
+    return anomaly('lost-update', [...rows, recovered.rowOf(writer)], members, [end, source]);
   });
 }

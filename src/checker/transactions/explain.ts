@@ -16,6 +16,8 @@ import {
 } from './versions.ts';
 
 export interface Explanation {
+  /** The steps that matter of each transaction. */
+  readonly members: readonly string[];
   readonly sentences: readonly string[];
   /**
    * How often on the cycle a transaction missed a write of another one; 1 if only a reason has such a miss.
@@ -54,12 +56,12 @@ class Story {
   }
 
   explain(): Explanation {
-    const members = this.#nodes.map((node) => `T${node + 1}: ${this.#showTransaction(node)}`);
+    const members = this.#nodes.map((node) => this.#showTransaction(node));
     this.#addCertain();
     const cycle = this.#findCycle();
     if (cycle === undefined) {
       const end = `no order of these ${members.length} transactions explains all that they read`;
-      return { sentences: [...members, end], misses: 1 };
+      return { members, sentences: [end], misses: 1 };
     }
     const steps: string[] = [];
     const explained = new Set<string>();
@@ -79,7 +81,8 @@ class Story {
     for (const link of cycle) explainLink(link);
     const first = this.#nameOf(cycle[0]?.from as number);
     return {
-      sentences: [...members, ...steps, `so ${first} would have to come before itself`],
+      members,
+      sentences: [...steps, `so ${first} would have to come before itself`],
       misses: cycle.filter(({ isMiss }) => isMiss).length || Number(hasMiss),
     };
   }

@@ -7,6 +7,7 @@ import { checkOptions } from '../options.ts';
 import { produced } from '../produced.ts';
 import { clientOf, whenAndWhere } from '../report.ts';
 import type { Anomaly, CheckResult } from '../verdict.ts';
+import { inClauses } from '../wording.ts';
 import {
   checkTransactionOptions,
   type TransactionAnomaly,
@@ -72,7 +73,7 @@ export function transactionCheck({
 }
 
 function anomalyOf(
-  { name, why, rows }: TransactionAnomaly,
+  { name, why, steps, rows }: TransactionAnomaly,
   operations: readonly Operation[],
 ): Anomaly {
   const members = rows.map((row) => operations[row] as Operation);
@@ -87,7 +88,7 @@ function anomalyOf(
   const dated = name === 'duplicate-elements' ? entries.at(-1) : entries[0];
   return {
     kind: name,
-    message: `${why[0] ?? name}${membersText(members, why)} (${name})`,
+    ...inClauses(why[0] ?? name, `${membersText(members, steps)} (${name})`),
     entries: entries.map(({ index }) => index),
     ...(dated === undefined ? {} : { time: dated.time }),
     story: [...why.slice(1), ...story],
@@ -97,20 +98,17 @@ function anomalyOf(
 const MEMBERS_SAID_MAX = 3;
 const MEMBER_LENGTH_MAX = 160;
 
-/** `: T1 (append 2 to x) answered by server 1 at 0.412 s; T2 …` */
-function membersText(members: readonly Operation[], why: readonly string[]): string {
+/** `: T1 (append 2 to x) answered by node 1 at 0.412 s; T2 …` */
+function membersText(members: readonly Operation[], steps: readonly string[]): string {
   const said = members.slice(0, MEMBERS_SAID_MAX).map((member, at) => {
     const name = `T${at + 1}`;
-    // The explanation has only the steps that matter.
-    const steps =
-      why.find((line) => line.startsWith(`${name}: `))?.slice(name.length + 2) ||
-      microsOf(member).map(showMicro).join(', ');
+    const shown = steps[at] || microsOf(member).map(showMicro).join(', ');
     const { completion } = member;
     const end =
       completion === undefined || completion.type === 'info'
         ? 'without an answer'
-        : `answered ${whenAndWhere(completion)}`;
-    return `${name} (${shortened(steps, MEMBER_LENGTH_MAX)}) ${end}`;
+        : `answered ${whenAndWhere(completion, 'node')}`;
+    return `${name} (${shortened(shown, MEMBER_LENGTH_MAX)}) ${end}`;
   });
   if (members.length > said.length) said.push(`and ${members.length - said.length} more`);
   return said.length === 0 ? '' : `: ${said.join('; ')}`;

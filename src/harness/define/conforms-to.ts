@@ -6,7 +6,7 @@ import { ModelFailure } from '../../../spec/kernel/seen-step.ts';
 import { checkedSpec } from '../../../spec/kernel/shape.ts';
 import { counted } from '../../base/counted.ts';
 import { refuseUnknown } from '../../base/nearest.ts';
-import { nodeWord } from '../../base/node-word.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
@@ -210,6 +210,7 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
     return { result: { ...empty, verdict: 'unknown', summary } };
   }
   const { nodes } = plan.cluster;
+  const nodeWord = nodeWordOf(plan);
   const outputs = Array.from({ length: nodes }, (_, index) =>
     wholeOutput.lines.filter(({ node }) => node === index + 1),
   );
@@ -217,7 +218,9 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
     quotedLine(outputs[node - 1] as OutputLine[], line);
   try {
     const spec = specOf(model, options, nodes);
-    const logs = outputs.map((lines, index) => readSteps(spec, index + 1, lines, options.step));
+    const logs = outputs.map((lines, index) =>
+      readSteps(spec, index + 1, lines, options.step, nodeWord),
+    );
     const isTimed = options.maxDelayMs !== undefined;
     const streams = logs.map(({ steps }) => (isTimed ? steps : withLateSteps(steps, evidence)));
     const { result, goals, reached } = conform({
@@ -225,6 +228,7 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
       maxDelayMs: options.maxDelayMs ?? defaultDelayMs(evidence),
       checker,
       model: model.name,
+      nodeWord,
       spec,
       streams,
       sourceOf,
@@ -246,7 +250,7 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
         .filter(({ stepsBefore }) => stepsBefore <= (reached[index] as number))
         .map(
           ({ line, why: [what, next] }) =>
-            `${what} of ${nodeWord()} ${node} (${sourceOf({ node, line })}). ${next}`,
+            `${what} of ${nodeWord} ${node} (${sourceOf({ node, line })}). ${next}`,
         );
     });
     const required = Object.keys(spec.actions)
@@ -257,7 +261,7 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
     let summary = messageOf(error);
     if (error instanceof ModelFailure) {
       const step = error.step as NodeStep;
-      summary = `the model threw at the step ${showStep(step.action, step.params)} of ${nodeWord()} ${step.node} (${sourceOf(step)}): ${messageOf(error.cause)}. Correct the model, or add a guard`;
+      summary = `the model threw at the step ${showStep(step.action, step.params)} of ${nodeWord} ${step.node} (${sourceOf(step)}): ${messageOf(error.cause)}. Correct the model, or add a guard`;
     }
     return { result: { ...empty, verdict: 'unknown', isMistake: true, summary } };
   }

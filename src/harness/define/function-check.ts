@@ -1,4 +1,5 @@
 /** Runs a function of `check`. It either returns the results of checkers, or asserts and returns nothing. */
+
 import { promiseHooks } from 'node:v8';
 import { AssertionError } from '../../base/assert.ts';
 import { withoutColours } from '../../base/plain-text.ts';
@@ -6,6 +7,7 @@ import type { Composed } from '../../checker/compose.ts';
 import type { Operation } from '../../checker/history.ts';
 import { type Produced, within } from '../../checker/produced.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
+import { inClauses, type Wording } from '../../checker/wording.ts';
 import { anomalyOf } from '../judge/assertions.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
@@ -37,16 +39,16 @@ export function runCheck(
     if (broken().length > 0) return [brokenIn(common, broken())];
     if (!isFailedAssertion(error)) throw error;
     const story = withoutColours(error.message).trim().split('\n');
-    const message = story.join(' ').replace(/\s+/g, ' ');
+    const wording = inOneLine(story);
     const anomalies = [
-      { kind: 'assertion-failed', message, entries: [], ...(story.length > 1 && { story }) },
+      { kind: 'assertion-failed', ...wording, entries: [], ...(story.length > 1 && { story }) },
     ];
     return [
       {
         ...common,
         verdict: 'violation',
         property: 'Assertion failed',
-        summary: message,
+        summary: wording.message,
         anomalies,
       },
     ];
@@ -84,6 +86,15 @@ export function runCheck(
     }),
   );
   return found === undefined && dropped.length > 0 ? dropped : [...results, ...dropped];
+}
+
+/** An assertion library prints what failed on the first line, often with a colon, and the values below it. */
+function inOneLine(lines: readonly string[]): Wording {
+  const [first = '', ...others] = lines.map((line) => line.trim().replace(/\s+/g, ' '));
+  const values = others.filter((line) => line !== '').join(' ');
+  if (values === '') return { message: first };
+  if (first.endsWith(':')) return inClauses(first.slice(0, -1), `: ${values}`);
+  return inClauses(first, ` ${values}`);
 }
 
 function brokenIn(

@@ -1,7 +1,7 @@
 /** Reads the steps of a model from the lines that a node printed, with the function that a test file gives for it. */
 
 import type { Params, Spec } from '../../../spec/kernel/model.ts';
-import { nodeWord } from '../../base/node-word.ts';
+import type { NodeWord } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { NodeStep } from '../judge/model-conformance.ts';
@@ -43,6 +43,7 @@ export function readSteps(
   id: number,
   lines: readonly OutputLine[],
   stepOf: (fields: LogFields, node: LoggingNode) => unknown,
+  word: NodeWord,
 ): LoggedSteps {
   const node: LoggingNode = { id, memory: new Map() };
   const checked = stepChecker(spec);
@@ -65,7 +66,7 @@ export function readSteps(
       else if (hasOpenBrace(text)) torn.push({ line, stepsBefore: steps.length });
       else {
         throw new Error(
-          `${nodeWord()} ${id} printed invalid JSON (${quotedLine(lines, line)}). Print one valid object, or begin the line with other text`,
+          `${word} ${id} printed invalid JSON (${quotedLine(lines, line)}). Print one valid object, or begin the line with other text`,
         );
       }
       continue;
@@ -78,7 +79,7 @@ export function readSteps(
       for (const one of list) steps.push({ ...checked(one), node: id, line, time });
     } catch (cause) {
       throw new Error(
-        `step() failed for ${nodeWord()} ${id} (${quotedLine(lines, line)}): ${messageOf(cause)}`,
+        `step() failed for ${word} ${id} (${quotedLine(lines, line)}): ${messageOf(cause)}`,
         { cause },
       );
     }

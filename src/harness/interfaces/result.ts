@@ -82,6 +82,8 @@ export interface RunResult {
   readonly reasons: readonly string[];
   /** Entries of the zoo that were put into the sources on purpose. */
   readonly plantedBugs?: readonly string[];
+  /** With planted bugs: the sentence of a pass or a violation, without their names. */
+  readonly bareSentence?: string;
   readonly world: string;
   /** Name of the system under test; absent if it is not known, as when the run broke. */
   readonly system?: string;

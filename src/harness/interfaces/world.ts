@@ -86,7 +86,11 @@ export interface ServerExit {
   readonly time: number;
   /** As the process ended; 70 for a broken invariant. */
   readonly code: number;
+  /** The whole explanation, such as `exit code 1; last words: no free port`. For a crash in simulation, the error with its stack. */
   readonly reason: string;
+  /** The two parts of a `reason` that quotes the output: how the process ended, and the line that says most about it. */
+  readonly ending?: string;
+  readonly lastWords?: string;
   /** A thrown exception or a broken invariant, not a decision of the server to stop. */
   readonly isCrash: boolean;
   /** The kind of the fault that kept the node from its service at its start. Such an exit is no violation. */

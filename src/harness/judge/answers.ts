@@ -1,9 +1,11 @@
 /** Checks that the system answered operations. A healed ensemble with all its servers must answer. */
 
-import { nodeWord } from '../../base/node-word.ts';
+import { required } from '../../base/assert.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import type { Operation } from '../../checker/history.ts';
 import { Findings, field, formatTime } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
+import { inClauses } from '../../checker/wording.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import { contains } from '../facts/spans.ts';
@@ -147,7 +149,7 @@ function withoutOutages(
 
 /** One event can take the connections of all operations that are under way, so together they are a single attempt. */
 function areLostTogether(operations: readonly Operation[], { system }: Workload): boolean {
-  const lastNs = operations.at(-1)?.invoke.time ?? 0;
+  const lastNs = required(operations.at(-1), 'the last starved operation').invoke.time;
   return operations.every(
     ({ completion }) =>
       completion !== undefined &&
@@ -169,6 +171,7 @@ export function checkAnswers(
 ): readonly CheckResult[] {
   const phase = recoveryPhase(evidence, askedMs);
   if (phase === undefined) return [];
+  const word = nodeWordOf(evidence.plan);
   const findings = new Findings();
   const all = operationsAsked(evidence, workload);
   const isAfterHeal = ({ invoke }: Operation): boolean => invoke.time >= phase.from;
@@ -194,9 +197,10 @@ export function checkAnswers(
     const { time } = (some[0] as Operation).invoke;
     findings.add({
       kind,
-      message:
-        `none of ${some.length} ${what} was answered from ${formatTime(time)} to ` +
-        `${formatTime(phase.until)}, though ${who} served without a fault`,
+      ...inClauses(
+        `none of ${some.length} ${what} was answered from ${formatTime(time)} to ${formatTime(phase.until)}`,
+        `, though ${who} served without a fault`,
+      ),
       entries: some.map(({ invoke }) => invoke.index).slice(0, 20),
       time,
     });
@@ -213,7 +217,7 @@ export function checkAnswers(
       !evidence.history.some((entry) => entry.f === f && entry.type === 'ok')
     ) {
       findings.excuse('operations of a kind that never succeeded', ofKind.length);
-    } else report('no-answer-after-heal', ofKind, `${f} operations`, `every ${nodeWord()}`);
+    } else report('no-answer-after-heal', ofKind, `${f} operations`, `every ${word}`);
   }
   for (const client of new Set(
     isTrusted ? asked.flatMap(({ invoke }) => invoke.client ?? []) : [],
@@ -228,7 +232,7 @@ export function checkAnswers(
       'client-without-answers',
       own,
       `operations of client ${client}`,
-      `every ${nodeWord()} that was up`,
+      `every ${word} that was up`,
     );
   }
   const result = findings.result('answers', 'operations after the heal', '');

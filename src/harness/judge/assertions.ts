@@ -1,14 +1,16 @@
 /** Judges the assertions of the tested programs. A broken one is a violation, and a `sometimes` or a `reachable` is a goal. */
+
 import { counted } from '../../base/counted.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { formatTime } from '../../checker/report.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
+import { inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Goal } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { CLIENTS } from '../interfaces/world.ts';
-import { type Assertion, describeBroken } from '../output/assertion-line.ts';
+import { type Assertion, brokenClauses } from '../output/assertion-line.ts';
 
 const GOAL = 'assertion ';
 const LISTED_MAX = 20;
@@ -22,7 +24,7 @@ const whereIs = ({ node, source = 'the test file' }: Noted): string =>
 
 export const anomalyOf = (broken: Assertion, where: string): Anomaly => ({
   kind: `broken-${broken.kind}`,
-  message: describeBroken(broken, where),
+  ...inClauses(...brokenClauses(broken, where)),
   entries: broken.entry === undefined ? [] : [broken.entry],
   ...(broken.place !== undefined && { story: [`at ${broken.place}`] }),
 });

@@ -3,11 +3,13 @@
  * healed must serve again within its bound.
  */
 
-import { nodeWord } from '../../base/node-word.ts';
+import type { NodeWord } from '../../base/node-word.ts';
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
+import { clausesOf, inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import { type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
-import { CLIENTS } from '../interfaces/world.ts';
+import { CLIENTS, type ServerExit } from '../interfaces/world.ts';
+import { processEnding } from '../output/last-words.ts';
 import type { Recording } from '../recording/recording.ts';
 import { countExcusedEnds, excusedEnds } from './disk-notes.ts';
 
@@ -15,16 +17,16 @@ const MAX_REASON_CHARACTERS = 1500;
 /** A program needs some time from an error to its exit. */
 const LAST_ERROR_NS = 2e9;
 
-function summaryOfPass(recording: Recording): string {
+function summaryOfPass(recording: Recording, word: NodeWord): string {
   const mayStop = factsOf(recording).timeline.faults.some(({ effects }) =>
     effects.includes('disk'),
   );
   return mayStop
     ? [
-        ...excusedEnds(recording),
-        `no ${nodeWord()} ended without a kill or a fault of its disk`,
+        ...excusedEnds(recording, word),
+        `no ${word} ended without a kill or a fault of its disk`,
       ].join('; ')
-    : `no ${nodeWord()} ended without being killed`;
+    : `no ${word} ended without being killed`;
 }
 
 /** The first frame of a stack that is neither in Node.js nor in an assertion, as ` (main.mjs:12)`. */
@@ -45,38 +47,46 @@ function adviceAt(time: number, { faults }: Recording, kinds: readonly FaultKind
   return `. If it may end at such an error of ${service}, use --without ${name}`;
 }
 
+/** The message names the exit code itself, so it takes only the last words from a reason that begins with that code. */
+function reasonOf({ code, reason, ending, lastWords }: ServerExit): string {
+  return ending === processEnding(code) ? `last words: ${lastWords}` : reason;
+}
+
+function anomalyOf(exit: ServerExit, word: NodeWord, advice: string): Anomaly {
+  const who = exit.node === CLIENTS ? 'the process of the clients' : `${word} ${exit.node}`;
+  const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
+  const [error, ...stack] = reasonOf(exit).split(/\n(?=\s+at )/) as [string, ...string[]];
+  const why = error.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS);
+  const when = `at ${(exit.time / 1e9).toFixed(3)} s`;
+  return {
+    kind: exit.isCrash ? 'server-crashed' : 'server-ended',
+    ...inClauses(`${who} ${how} ${when}`, `: ${why}`, placeIn(stack), advice),
+    ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
+    entries: [],
+    time: exit.time,
+    nodes: exit.node === CLIENTS ? [] : [exit.node],
+  };
+}
+
 export function checkServersLived(
   recording: Recording,
+  word: NodeWord,
   kinds: readonly FaultKind[] = [],
 ): CheckResult {
   const anomalies = recording.exits
     .filter(({ excuse }) => excuse === undefined)
-    .map((exit): Anomaly => {
-      const seconds = (exit.time / 1e9).toFixed(3);
-      const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
-      const [reason, ...stack] = exit.reason
-        .replace(/^exit code \d+; /, '')
-        .split(/\n(?=\s+at )/) as [string, ...string[]];
-      return {
-        kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-        message: `${exit.node === CLIENTS ? 'the process of the clients' : `${nodeWord()} ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}${adviceAt(exit.time, recording, kinds)}`,
-        ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
-        entries: [],
-        time: exit.time,
-        nodes: exit.node === CLIENTS ? [] : [exit.node],
-      };
-    });
+    .map((exit) => anomalyOf(exit, word, adviceAt(exit.time, recording, kinds)));
   const looked = recording.events.size;
   const ends = countExcusedEnds(recording);
   return {
     checker: 'servers-lived',
     verdict: anomalies.length > 0 ? 'violation' : looked === 0 ? 'not-exercised' : 'pass',
     looked,
-    items: `${nodeWord()}s`,
+    items: `${word}s`,
     summary:
       anomalies.length === 0
-        ? summaryOfPass(recording)
-        : `${anomalies.length} times a ${nodeWord()} ended without being killed`,
+        ? summaryOfPass(recording, word)
+        : `${anomalies.length} times a ${word} ended without being killed`,
     anomalies,
     ...(ends === 0 ? {} : { excused: { 'ends after a fault of the disk': ends } }),
   };
@@ -87,7 +97,7 @@ export function checkAvailability(recording: Recording): CheckResult {
     (item): Anomaly => ({
       kind: `unavailable-${item.phase}`,
       ...(item.property && { property: item.property }),
-      message: `${item.message}, at ${(item.time / 1e9).toFixed(3)} s`,
+      ...inClauses(...clausesOf(item), `, at ${(item.time / 1e9).toFixed(3)} s`),
       entries: [],
       time: item.time,
     }),
@@ -98,9 +108,7 @@ export function checkAvailability(recording: Recording): CheckResult {
     looked: 2,
     items: 'waits for all nodes to serve',
     summary:
-      anomalies.length === 0
-        ? 'all nodes served after the start and after everything was healed'
-        : (anomalies[0]?.message ?? ''),
+      anomalies[0]?.message ?? 'all nodes served after the start and after everything was healed',
     anomalies,
   };
 }

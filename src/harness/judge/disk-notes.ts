@@ -1,5 +1,5 @@
 /** What a verdict has to say about disk faults beside its findings: excused ends, and the harness's help. */
-import { nodeWord } from '../../base/node-word.ts';
+import type { NodeWord } from '../../base/node-word.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -24,22 +24,22 @@ export const countExcusedEnds = (run: Run): number =>
   eventsOf(run).filter(({ event }) => event === 'stopped-by-error' || event === 'stopped-by-damage')
     .length;
 
-function describe(run: Run, kinds: readonly DiskEvent['event'][]): string[] {
+function describe(run: Run, kinds: readonly DiskEvent['event'][], word: NodeWord): string[] {
   const events = eventsOf(run);
   return [...new Set(events.map(({ node }) => node))].flatMap((node) =>
     kinds.flatMap((kind) => {
       const count = events.filter((one) => one.node === node && one.event === kind).length;
       return count === 0
         ? []
-        : texts[kind](`${nodeWord()} ${node}`, count === 1 ? 'once' : `${count} times`);
+        : texts[kind](`${word} ${node}`, count === 1 ? 'once' : `${count} times`);
     }),
   );
 }
 
-export function excusedEnds(run: Run): string[] {
-  return describe(run, ['stopped-by-error', 'stopped-by-damage', 'repaired']);
+export function excusedEnds(run: Run, word: NodeWord): string[] {
+  return describe(run, ['stopped-by-error', 'stopped-by-damage', 'repaired'], word);
 }
 
-export function diskNotes(run: Run): string[] {
-  return [...excusedEnds(run), ...describe(run, ['restarted'])];
+export function diskNotes(run: Run, word: NodeWord): string[] {
+  return [...excusedEnds(run, word), ...describe(run, ['restarted'], word)];
 }

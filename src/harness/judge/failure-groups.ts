@@ -1,9 +1,10 @@
 /** Groups the failed runs of a job by the property that they broke. One bug mostly breaks few properties, in many runs. */
+import type { NodeWord } from '../../base/node-word.ts';
 import type { Property } from '../../base/properties.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { type Verdict, verdicts } from '../../checker/verdict.ts';
 import type { RunResult } from '../interfaces/result.ts';
-import { tell } from './headline.ts';
+import { headlineOf } from './finding-text.ts';
 
 /** The failed runs of one property, as the terminal, the report and `result.json` show them. */
 export interface FailureGroup {
@@ -14,6 +15,8 @@ export interface FailureGroup {
   readonly sentence: string;
   readonly seed: string;
   readonly command: string;
+  /** For a violation, its sentence without the property and the planted bugs. */
+  readonly statement?: string;
   /** For a violation, the data that its sentence leaves out, and the faults that met it. */
   readonly detail?: string;
   readonly circumstance?: string;
@@ -57,20 +60,16 @@ export function propertyOf({ verdict, checks }: Judged): string {
   return cause?.property ?? otherProperties[verdict];
 }
 
-/** The data below the headline of a violation, and the faults that met it. */
-export function explanationOf({
-  verdict,
-  checks,
-  reasons,
-}: Pick<RunResult, 'verdict' | 'checks' | 'reasons'>): Pick<
-  FailureGroup,
-  'detail' | 'circumstance'
-> {
+/** The statement of a violation, the data below its headline, and the faults that met it. */
+export function explanationOf(
+  { verdict, checks, reasons }: Pick<RunResult, 'verdict' | 'checks' | 'reasons'>,
+  word: NodeWord,
+): Pick<FailureGroup, 'statement' | 'detail' | 'circumstance'> {
   const [cause] = verdict === 'violation' ? violationsIn(checks) : [];
   if (cause === undefined) return {};
-  const { detail } = tell(cause);
+  const { statement, detail } = headlineOf(cause, word);
   const circumstance = reasons[detail === '' ? 1 : 2];
-  return { ...(detail && { detail }), ...(circumstance && { circumstance }) };
+  return { statement, ...(detail && { detail }), ...(circumstance && { circumstance }) };
 }
 
 /** True if the run makes its job fail, whatever the other runs do. These may make up for a run that is not exercised. */

@@ -4,7 +4,7 @@
  * of a portfolio must reach them.
  */
 
-import { nodeWord } from '../../base/node-word.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import { factsOf } from '../facts/facts.ts';
 import { occasionOf } from '../generate/phase-table.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
@@ -64,46 +64,67 @@ export function goalsOf(
   return goals;
 }
 
-function faultGoals(
-  { system, script }: Workload,
-  { faults }: Recording,
-  evidence: Evidence,
-): Goal[] {
-  const kinds = faultKindsOf(system);
+function faultGoals(workload: Workload, { faults }: Recording, evidence: Evidence): Goal[] {
+  const { plan } = evidence;
+  const kinds = faultKindsOf(workload.system);
   const counted = faults.filter(hasCounted).map(({ kind }) => kind);
+  const usedServices = new Set(counted.map((name) => kinds.get(name)?.service));
   const leftOut = factsOf(evidence).notes('left-out');
-  const planned = evidence.plan.faults.filter(
+  const planned = plan.faults.filter(
     ({ id, insteadOf }) => insteadOf === undefined || faults.some((one) => one.id === id),
   );
-  /** Whether a kind that never counted stands against a pass. `judgeNamedFaults` adds what the user has named. */
-  const isOwed = (kind: FaultKind | undefined, hasReason: boolean): boolean => {
-    const { family, service } = kind ?? {};
-    const isBetweenNodes = hasCondition(kind, 'traffic') && service === undefined;
-    if (script !== undefined && !isBetweenNodes) return true;
-    // The nodes may have no TCP connections.
-    if (family === 'connection') return false;
-    // They have to use each service of `uses`.
-    const isUsed = counted.some((one) => kinds.get(one)?.service === service);
-    if (system.uses?.[service ?? ''] !== undefined && !isUsed) return true;
-    if (kind !== undefined && occasionOf(kind) === 'phases') return false;
-    // Nodes need not keep files, unless the system says how its disk behaves.
-    if (family === 'disk' && hasReason && !mustWrite(evidence.plan, system)) return false;
-    // They need not talk to each other, and a service need not write.
-    return !(hasReason && (isBetweenNodes || service !== undefined));
-  };
   return [...new Set(planned.map(({ kind }) => kind))].map((name) => {
+    const goal = `${FAULT_GOAL}${name} verified and met operations`;
     const count = counted.filter((one) => one === name).length;
+    if (count > 0) return { name: goal, isOwed: true, count };
     const missed = faults.find((record) => record.kind === name && hasMetNothing(record));
     const why = missed
       ? whyNotCounted(missed)
       : leftOut.find(({ value }) => value.kind === name)?.value.why;
-    return {
-      name: `${FAULT_GOAL}${name} verified and met operations`,
-      isOwed: count > 0 || isOwed(kinds.get(name), why !== undefined),
-      count,
-      ...(count === 0 && why !== undefined && { detail: why }),
-    };
+    const kind = kinds.get(name);
+    const isServiceUsed = usedServices.has(kind?.service);
+    const miss = { kind, wasIdle: why !== undefined, isServiceUsed };
+    const isOwed = mustCount(miss, workload, plan);
+    return { name: goal, isOwed, count, ...(why !== undefined && { detail: why }) };
   });
+}
+
+/** A planned kind of fault that has never counted as tested. */
+interface Miss {
+  /** Undefined if the system no longer has the kind that a stored plan names. */
+  readonly kind: FaultKind | undefined;
+  /** The run showed that the fault had nothing to affect, such as a link without traffic or a disk without writes. */
+  readonly wasIdle: boolean;
+  /** Another fault of the same service has counted, so the nodes do use that service. */
+  readonly isServiceUsed: boolean;
+}
+
+/**
+ * True if the miss makes the run `not-exercised`. That is the rule, unless a correct system may lack what the fault affects.
+ * `judgeNamedFaults` also requires the faults that the user has named on the command line.
+ */
+function mustCount(miss: Miss, { system, script }: Workload, plan: Plan): boolean {
+  const { kind, wasIdle, isServiceUsed } = miss;
+  if (kind === undefined) return true;
+  const { family, service } = kind;
+  const affectsLinksOfNodes = hasCondition(kind, 'traffic') && service === undefined;
+  const isOfUnusedService =
+    service !== undefined && system.uses?.[service] !== undefined && !isServiceUsed;
+
+  // A script asks for each of its faults. Only its nodes may still have no traffic between them.
+  if (script !== undefined && !affectsLinksOfNodes) return true;
+  // A correct system may have no TCP connection to break.
+  if (family === 'connection') return false;
+  // If no fault of a service in `uses` has counted, the nodes probably never connected to that service.
+  if (isOfUnusedService) return true;
+  // These faults are extras, which a short run does not even plan.
+  if (occasionOf(kind) === 'phases') return false;
+  if (!wasIdle) return true;
+
+  // Nodes need not talk to each other, a service need not write, and nodes need not keep files unless the system describes its disk.
+  const mayHaveNoFiles = family === 'disk' && !mustWrite(plan, system);
+  const mayBeIdle = affectsLinksOfNodes || service !== undefined || mayHaveNoFiles;
+  return !mayBeIdle;
 }
 
 function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
@@ -166,7 +187,7 @@ function leaderChanged(evidence: Evidence): readonly Goal[] {
     ? `use --failover-time ${2 * seconds}s or more`
     : 'raise --fault-length, or leave it and --nemesis-interval out';
   const detail =
-    `${nodeWord()} ${[...leaders].join()} stayed the leader under faults of up to ${seconds} s. ` +
+    `${nodeWordOf(plan)} ${[...leaders].join()} stayed the leader under faults of up to ${seconds} s. ` +
     `If a failover takes longer, ${help}. If the leader is fixed, use --failover-time never`;
   return [{ ...goal, detail }];
 }

@@ -1,7 +1,8 @@
 /** Judges a recording. The verdict is the worst of all findings. */
 
+import { required } from '../../base/assert.ts';
 import { counted, formatCount } from '../../base/counted.ts';
-import { inWordsOf } from '../../base/node-word.ts';
+import { type NodeWord, nodeWordOf } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { checkSafely } from '../../checker/compose.ts';
@@ -11,6 +12,7 @@ import { promiseOfCheck } from '../../checker/promises.ts';
 import { withProperties } from '../../checker/properties.ts';
 import { sentenceCase } from '../../checker/report.ts';
 import { type CheckResult, verdicts } from '../../checker/verdict.ts';
+import { withShortMessage } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import { OWN_CLUSTER } from '../facts/needs.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';
@@ -28,13 +30,13 @@ import { assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
+import { violationReasons } from './finding-text.ts';
 import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
 import { nodeProgress, unservedNotes } from './node-progress.ts';
 import { searchChecker } from './search.ts';
 import { stallReasons, unlessStalled } from './stalls.ts';
 import { unlessUnsettled } from './unsettled.ts';
-import { violationReasons } from './violation-text.ts';
 import { mayBeMisconfigured } from './workload-mistakes.ts';
 
 export interface Judgement {
@@ -75,7 +77,9 @@ const serversLived: Checker<Run> = {
   promise: 'no node ends without being killed',
   layer: 'protocol',
   needs: [OWN_CLUSTER],
-  check: ({ recording, workload }) => [checkServersLived(recording, workload.system.faults)],
+  check: ({ plan, recording, workload }) => [
+    checkServersLived(recording, nodeWordOf(plan), workload.system.faults),
+  ],
 };
 const lives: readonly Checker<Run>[] = [
   serversLived,
@@ -120,15 +124,7 @@ export function judge(
   recorded: Recording,
   now: () => number,
 ): Judgement {
-  return inWordsOf(plan, () => judgeRun(plan, workload, recorded, now));
-}
-
-function judgeRun(
-  plan: Plan,
-  workload: Workload,
-  recorded: Recording,
-  now: () => number,
-): Judgement {
+  const word = nodeWordOf(plan);
   const { system } = workload;
   const faults = withOverlaps(recorded, workload);
   if (recorded.isInterrupted === true) return interrupted(plan, { ...recorded, faults });
@@ -139,7 +135,7 @@ function judgeRun(
   if (starting !== undefined) return withLateService(plan, { ...recorded, faults }, starting);
   const mistakes = workload.mistakes?.(recorded.history) ?? [];
   // If servers ended by themselves, this is usually why no operation succeeded.
-  const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded).anomalies;
+  const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded, word).anomalies;
   const exits = exit === undefined ? [] : [exit.message];
   const broken = brokenRules(recorded);
   const problems = [...recorded.problems, ...exits, ...mistakes, ...broken];
@@ -214,6 +210,7 @@ function judgeRun(
     checks,
     goals,
     system.clock !== undefined && system.runsOnNode !== true,
+    word,
   );
   const stall = stallReasons(recording, workload, found.get('not-exercised')?.[0]);
   found.get('unknown')?.push(...stall.unknown);
@@ -231,7 +228,7 @@ function judgeRun(
     ...found.values(),
     uncounted,
     stall.notes,
-    diskNotes(recording),
+    diskNotes(recording, word),
     excusedStarts(recording),
   ].flat();
   return {
@@ -307,11 +304,7 @@ function withOverlaps(recording: Recording, { partOf }: Workload): readonly Faul
 
 /** Messages quote values of any size. The history has them whole. */
 function withShortTexts(result: CheckResult): CheckResult {
-  const anomalies = result.anomalies.map((anomaly) => ({
-    ...anomaly,
-    message: shortened(String(anomaly.message)),
-    ...(anomaly.story === undefined ? {} : { story: anomaly.story.map((line) => shortened(line)) }),
-  }));
+  const anomalies = result.anomalies.map(withShortMessage);
   return { ...result, summary: shortened(String(result.summary)), anomalies };
 }
 
@@ -337,12 +330,14 @@ function findings(
   checks: readonly CheckResult[],
   goals: readonly Goal[],
   isFaked: boolean,
+  word: NodeWord,
 ): Map<BadVerdict, string[]> {
   const found = new Map<BadVerdict, string[]>(kinds.map((kind) => [kind, []]));
   const add = (kind: BadVerdict, reason: string): void => {
-    found.get(kind)?.push(shortened(reason));
+    required(found.get(kind), `the list of the verdict ${kind}`).push(shortened(reason));
   };
-  for (const reason of violationReasons(violationsIn(checks), recording)) add('violation', reason);
+  for (const reason of violationReasons(violationsIn(checks), recording, word))
+    add('violation', reason);
   for (const { checker, verdict, summary, isMistake } of checks) {
     if (verdict === 'pass' || verdict === 'violation') continue;
     add(isMistake === true ? 'harness-error' : verdict, `${checker}: ${summary}`);
@@ -392,7 +387,7 @@ function sentenceOf(
   checks: readonly CheckResult[],
   { history, faults }: Recording,
 ): string {
-  const first = reasons[0] ?? '';
+  const first = (): string => required(reasons[0], `the reason for the verdict ${verdict}`);
   switch (verdict) {
     case 'pass': {
       const driven = checks.find(({ checker }) =>
@@ -411,12 +406,12 @@ function sentenceOf(
       );
     }
     case 'violation':
-      return first;
+      return first();
     case 'harness-error':
-      return `The run proves nothing: ${first}`;
+      return `The run proves nothing: ${first()}`;
     case 'not-exercised':
-      return `The run did not test what it should: ${first}`;
+      return `The run did not test what it should: ${first()}`;
     case 'unknown':
-      return `Undecided: ${first}`;
+      return `Undecided: ${first()}`;
   }
 }

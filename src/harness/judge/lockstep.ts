@@ -1,7 +1,9 @@
 /** Judges how far the nodes followed the behaviour of a plan. */
+
 import { counted } from '../../base/counted.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
+import { inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Behaviour, Driven } from '../plan/behaviour.ts';
@@ -32,12 +34,14 @@ function checkSteps(evidence: Evidence, { steps, title, mutant }: Behaviour): Ch
   const { model, differences = [], doubt } = failed.value;
   const said = differences.slice(0, SAID_MAX);
   if (differences.length > SAID_MAX) said.push(`and ${differences.length - SAID_MAX} more`);
-  const message = `at step ${place + 1}, ${model}: ${said.join('; ')}`;
+  const clauses = said.map((text, index) => (index === 0 ? `: ${text}` : `; ${text}`));
+  const wording = inClauses(`at step ${place + 1}, ${model}`, ...clauses);
+  const { message } = wording;
   if (doubt !== undefined)
     return { ...result, verdict: 'unknown', summary: `${message}. ${doubt}` };
   // The step is the cause of what other checkers find within it.
   const times = { time: failed.time, causeTime: taken[place - 1]?.time ?? 0 };
-  const anomaly = { kind: 'step-differs', message, entries: [failed.index], ...times };
+  const anomaly = { kind: 'step-differs', ...wording, entries: [failed.index], ...times };
   return { ...result, verdict: 'violation', summary: message, anomalies: [anomaly] };
 }
 

@@ -3,14 +3,11 @@
  * counts for a gap if it met that node at the beginning of the gap or at its end.
  */
 
-import { counted, formatCount } from '../../base/counted.ts';
-import { nodeWord } from '../../base/node-word.ts';
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
-import { formatTime } from '../../checker/report.ts';
 import type { Loss } from '../../checker/verdict.ts';
 import type { Fault } from '../facts/faults.ts';
 import { spanOf } from '../facts/spans.ts';
-import { faultList, faultsThatMet, lastToEnd, placeOf } from './met-faults.ts';
+import { faultsThatMet, lastToEnd, placeOf } from './met-faults.ts';
 
 export interface Gap {
   /** In the order of their acknowledgements. */
@@ -34,7 +31,7 @@ export function timesOfLoss(
   return entries.flatMap((index) => times.get(index) ?? []).sort((a, b) => a - b);
 }
 
-const untilOf = (operation: Operation): number => spanOf(operation).until;
+export const untilOf = (operation: Operation): number => spanOf(operation).until;
 
 /** Returns the gaps in the order of their beginnings. */
 export function gapsOf(
@@ -83,44 +80,4 @@ function gapOf(
   const around = inside && previous ? [previous, inside] : lastToEnd(met(0, untilOf(last)));
   const earlier = opening.length + closing.length > 0 ? [] : around;
   return { writes, opening, closing, earlier };
-}
-
-const KINDS_SAID_MAX = 4;
-
-/** The gap of the example, and the kinds of faults at all gaps. */
-export function describeGaps(
-  { writes, opening, closing, earlier }: Gap,
-  gaps: readonly Gap[],
-): string {
-  const [first, last] = [writes[0], writes.at(-1) as Operation].map((one) =>
-    formatTime(untilOf(one)),
-  );
-  const [node] = placeOf(writes[0]).nodes;
-  const who = node === undefined ? 'the system' : `${nodeWord()} ${node}`;
-  const when = first === last ? `at ${first}` : `from ${first} to ${last}`;
-  const lost =
-    writes.length === 1
-      ? `${who} acknowledged that write ${when}`
-      : `${counted(writes.length, 'write')} in a row are lost, which ${who} acknowledged ${when}`;
-  const met = [
-    ...(opening.length === 0 ? [] : [`at the first one it met ${faultList(opening)}`]),
-    ...(closing.length === 0
-      ? []
-      : [`before its next surviving write it met ${faultList(closing)}`]),
-  ].join(', and ');
-  const which = earlier.length > 1 ? 'its beginning lies between' : 'the last one that did was';
-  const before = earlier.length === 0 ? '' : `, and ${which} ${faultList(earlier)}`;
-  const text = `${lost}; ${met || `no fault met it then${before}`}`;
-  if (gaps.length === 1) return text;
-  const counts = new Map<string, number>();
-  for (const gap of gaps) {
-    const kinds = new Set(faultsOf(gap).map(({ kind }) => kind));
-    for (const kind of kinds.size === 0 ? ['no fault'] : kinds)
-      counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  }
-  const said = [...counts]
-    .sort(([, a], [, b]) => b - a)
-    .slice(0, KINDS_SAID_MAX)
-    .map(([kind, count]) => `${formatCount(count)} met ${kind}`);
-  return `${text}. Writes were lost at ${formatCount(gaps.length)} such places, of which ${said.join(', ')}`;
 }

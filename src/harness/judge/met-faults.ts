@@ -1,8 +1,6 @@
 /** Finds the faults that met a call or its node. Only these may be named for a violation: nearness in time is no evidence. */
 
-import { counted } from '../../base/counted.ts';
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
-import { formatTime, serversOf } from '../../checker/report.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, type Span } from '../facts/spans.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
@@ -48,30 +46,8 @@ export function faultsThatMet(
 export const lastToEnd = (faults: readonly Fault[]): readonly Fault[] =>
   faults.toSorted((a, b) => a.held.until - b.held.until).slice(-1);
 
-/** A fault of clients has no servers. */
-export const faultName = ({ kind, nodes }: FaultRecord): string =>
-  nodes.length === 0 ? kind : `${kind} of ${serversOf(nodes)}`;
-
-const NAMED_MAX = 3;
 const SLOW_NS = 5e6;
 
 /** A fault whose injection was slow is dated by its request. */
 export const beginningOf = ({ requested, applied = requested }: FaultRecord): number =>
   applied - requested > SLOW_NS ? requested : applied;
-
-/** Many faults are counted by their kinds. */
-export function faultList(faults: readonly Fault[]): string {
-  const kinds = [...new Set(faults.map(({ kind }) => kind))];
-  if (faults.length > NAMED_MAX) {
-    const countOf = (name: string): number => faults.filter(({ kind }) => kind === name).length;
-    return `${counted(faults.length, 'fault')} (${kinds.map((kind) => `${countOf(kind)} × ${kind}`).join(', ')})`;
-  }
-  const named = faults.map((fault) => {
-    const { healed, verified, isMissed } = fault;
-    const until = healed === undefined ? 'never healed' : `to ${formatTime(healed)}`;
-    const doubt = verified === undefined && isMissed !== true ? ', not verified' : '';
-    const event = fault.branch === undefined ? '' : ` at ${fault.branch}`;
-    return `${faultName(fault)}${event} (${formatTime(beginningOf(fault))} ${until}${doubt})`;
-  });
-  return [named.slice(0, -1).join(', '), ...named.slice(-1)].filter(Boolean).join(' and ');
-}

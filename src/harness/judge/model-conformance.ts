@@ -5,9 +5,10 @@ import { type Interleaving, interleave } from '../../../spec/kernel/interleave.t
 import type { Spec } from '../../../spec/kernel/model.ts';
 import type { Refusal, SeenStep } from '../../../spec/kernel/seen-step.ts';
 import { counted, formatCount } from '../../base/counted.ts';
-import { nodeWord } from '../../base/node-word.ts';
+import type { NodeWord } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
+import { inClauses } from '../../checker/wording.ts';
 import type { Goal } from '../interfaces/result.ts';
 
 /** Its `time` is in nanoseconds on the harness's clock. */
@@ -36,6 +37,7 @@ export interface ConformanceSearch<ActionName extends string = string> {
 interface Conformance extends ConformanceSearch {
   readonly checker: string;
   readonly model: string;
+  readonly nodeWord: NodeWord;
   readonly spec: Spec<object>;
   /** The steps of each node. */
   readonly streams: readonly (readonly NodeStep[])[];
@@ -84,7 +86,7 @@ export function conform(given: Conformance): Conformed {
 }
 
 function verdictOf(
-  { model, streams, sourceOf, maxDelayMs = Infinity }: Conformance,
+  { model, nodeWord, streams, sourceOf, maxDelayMs = Infinity }: Conformance,
   { outcome, taken, refused, reads }: Interleaving<object, NodeStep>,
   unused: readonly string[],
 ): Pick<CheckResult, 'verdict' | 'summary' | 'anomalies'> {
@@ -104,16 +106,20 @@ function verdictOf(
       anomalies: [],
     };
   }
-  const [message, ...others] = refused.map(({ step, ...refusal }) => {
+  const [first, ...others] = refused.map(({ step, ...refusal }) => {
     const taking = showStep(step.action, step.params);
     const nearest = showStep(step.action, refusal.params);
     const choice = nearest === taking ? '' : ` for the nearest choice, ${nearest}`;
-    return `${nodeWord()} ${step.node} took the step ${taking}, but ${reasonOf(refusal)}${choice} (${sourceOf(step)})`;
+    return [
+      `${nodeWord} ${step.node} took the step ${taking}`,
+      `, but ${reasonOf(refusal)}${choice}`,
+      ` (${sourceOf(step)})`,
+    ];
   });
   const progress = `The best order has ${formatCount(taken)} of ${counted(total, 'step')}`;
   const step = refused[0]?.step;
-  if (outcome === 'budget-used' || step === undefined || message === undefined) {
-    const then = message === undefined ? '' : `. Then ${message}`;
+  if (outcome === 'budget-used' || step === undefined || first === undefined) {
+    const then = first === undefined ? '' : `. Then ${first.join('')}`;
     return {
       verdict: 'unknown',
       summary: `the search used up its budget. ${progress}${then}`,
@@ -126,7 +132,7 @@ function verdictOf(
         ? 'as at the start'
         : by === step
           ? 'after this step'
-          : `since the step ${showStep(by.action, by.params)} of ${nodeWord()} ${by.node} (${sourceOf(by)})`;
+          : `since the step ${showStep(by.action, by.params)} of ${nodeWord} ${by.node} (${sourceOf(by)})`;
     return `${name} is ${shortened(show(value), VALUE_LENGTH)}, ${since}`;
   });
   const story = [
@@ -135,7 +141,7 @@ function verdictOf(
     ...(reads.length > READS_MAX
       ? [`It also read ${counted(reads.length - READS_MAX, 'older value')}.`]
       : []),
-    ...others.map((other) => `The next step of another node does not help: ${other}`),
+    ...others.map((other) => `The next step of another node does not help: ${other.join('')}`),
     ...(maxDelayMs === Infinity || streams.length === 1
       ? []
       : [
@@ -143,16 +149,16 @@ function verdictOf(
         ]),
   ];
   const { node, time } = step;
-  const summary = values[0] === undefined ? message : `${message}. It read that ${values[0]}`;
+  const wording = inClauses(...first, values[0] === undefined ? '' : `. It read that ${values[0]}`);
   const anomaly = {
     kind: 'step-not-allowed',
-    message: summary,
+    ...wording,
     entries: [],
     nodes: [node],
     time,
     story,
   };
-  return { verdict: 'violation', summary, anomalies: [anomaly] };
+  return { verdict: 'violation', summary: wording.message, anomalies: [anomaly] };
 }
 
 function reasonOf({ kind, label, values }: Refusal): string {

@@ -3,11 +3,13 @@
  * Without such a note, a pass still needs answers after the last heal.
  */
 
+import { required } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
+import { inClauses, type Wording } from '../../checker/wording.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf, type Stuck } from '../facts/facts.ts';
 import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
@@ -41,7 +43,7 @@ export const nodeProgress: Checker<Run> = {
     for (const { value, time } of factsOf(evidence).notes('stuck')) {
       findings.add({
         kind: `stuck-${value.what}`,
-        message: describe(value, time, evidence),
+        ...describe(value, time, evidence),
         entries: [value.first],
         time,
         nodes: [value.node],
@@ -139,17 +141,18 @@ function unjudgedFailover({ workload, evidence }: Run): string[] {
   return [];
 }
 
-function describe(stuck: Stuck, time: number, evidence: Evidence): string {
+function describe(stuck: Stuck, time: number, evidence: Evidence): Wording {
   const { what, node, first, calls, failover } = stuck;
   const { history, plan, faults = [] } = evidence;
-  const invoke = history[first] as HistoryEntry;
-  const calmNs = time - (plan.knobs.progressMs ?? 0) * 1e6;
+  const invoke = required(history[first], 'the first call of a stuck node');
+  const calmNs = time - required(plan.knobs.progressMs, 'the limit of progress') * 1e6;
   const calm = `although no fault was open after ${formatTime(calmNs)}`;
   if (what === 'call') {
     const more = calls > 1 ? `, like ${counted(calls - 1, 'other call')}` : '';
-    return (
-      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)} and never ended: it was still open at ${formatTime(time)}${more}, ${calm}. ` +
-      `If the program promises no end of this call, add mayHang: ['${invoke.f}'] to the workload`
+    return inClauses(
+      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)} and never ended`,
+      `: it was still open at ${formatTime(time)}${more}, ${calm}`,
+      `. If the program promises no end of this call, add mayHang: ['${invoke.f}'] to the workload`,
     );
   }
   const isOwn = (one: HistoryEntry): boolean =>
@@ -160,16 +163,22 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): string {
   const errors = errorsIn(history.slice(first).filter((one) => isOwn(one) && one.time <= time));
   const since = `at ${formatTime(invoke.time)}`;
   if (failover !== undefined) {
-    const { kind, nodes } = faults.find(({ id }) => id === failover.fault) ?? {};
-    return (
-      `node ${node} stopped ${what === 'node' ? 'answering' : `serving ${served}`} ${since}, although node ${failover.leader} had taken over during ${kind} of node ${nodes}: ` +
-      `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused (${errors}). ` +
-      `If it needs more than ${plan.knobs.failoverProgressMs} ms, raise \`failoverProgressMs\` of the workload, or set it to 'never' if the system may wait for its old leader`
+    const fault = faults.find(({ id }) => id === failover.fault);
+    const { kind, nodes } = required(fault, 'the fault of a failover');
+    return inClauses(
+      `node ${node} stopped ${what === 'node' ? 'answering' : `serving ${served}`} ${since}`,
+      `, although node ${failover.leader} had taken over during ${kind} of node ${nodes}`,
+      `: none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused (${errors})`,
+      `. If it needs more than ${plan.knobs.failoverProgressMs} ms, raise \`failoverProgressMs\` of the workload, or set it to 'never' if the system may wait for its old leader`,
     );
   }
   const none = `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused, ${calm} (${errors})`;
   if (what !== 'node')
-    return `node ${node} stopped serving ${served} ${since}: ${none}. ${IF_REFUSAL}`;
+    return inClauses(
+      `node ${node} stopped serving ${served} ${since}`,
+      `: ${none}`,
+      `. ${IF_REFUSAL}`,
+    );
   const ends = history.filter(
     (one) =>
       one.node !== undefined && one.time > calmNs && one.time <= time && one.type !== 'invoke',
@@ -178,11 +187,12 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): string {
     .filter((other) => other !== node && !ends.some((one) => one.node === other && isAnswered(one)))
     .sort();
   const hasAnswered = history.some((one) => isOwn(one) && one.time <= time && isAnswered(one));
-  return (
-    `node ${node} ${hasAnswered ? `stopped answering ${since}` : 'never answered a call'}: ${none}. ` +
-    (others.length === 0
+  return inClauses(
+    `node ${node} ${hasAnswered ? `stopped answering ${since}` : 'never answered a call'}`,
+    `: ${none}`,
+    others.length === 0
       ? ''
-      : `${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} gave no answers either. `) +
-    `If it only needs longer, raise \`progressMs\` of the workload. If it may stay unavailable, give the system kind: (id) => ({ progress: id !== ${node} })`
+      : `. ${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} gave no answers either`,
+    `. If it only needs longer, raise \`progressMs\` of the workload. If it may stay unavailable, give the system kind: (id) => ({ progress: id !== ${node} })`,
   );
 }

@@ -1,5 +1,5 @@
 /** Marks the results of runs with planted bugs, because their findings do not concern the real servers. */
-import type { Verdict } from '../../checker/verdict.ts';
+import type { RunResult, Verdict } from '../interfaces/result.ts';
 
 /** `ids`: entries of the zoo. A pass means that the planted bugs were not found. */
 export function namingPlantedBugs(
@@ -13,10 +13,12 @@ export function namingPlantedBugs(
   return `The ${bugs} ${ids.length === 1 ? 'was' : 'were'} not found: ${sentence}`;
 }
 
-/** Undoes `namingPlantedBugs`, for a place that has named the bugs already. */
-export function withoutPlantedBugs(
-  { verdict, sentence }: { readonly verdict: Verdict; readonly sentence: string },
+/** Returns the texts of a run's result. A reason that repeats the sentence still does so, and readers can show it once. */
+export function withPlantedBugs(
+  judged: Pick<RunResult, 'verdict' | 'sentence' | 'reasons'>,
   ids: readonly string[] = [],
-): string {
-  return sentence.replace(namingPlantedBugs({ verdict, sentence: '' }, ids), '');
+): Pick<RunResult, 'sentence' | 'bareSentence' | 'reasons'> {
+  const sentence = namingPlantedBugs(judged, ids);
+  const reasons = judged.reasons.map((reason) => (reason === judged.sentence ? sentence : reason));
+  return { sentence, ...(ids.length > 0 && { bareSentence: judged.sentence }), reasons };
 }

@@ -25,10 +25,11 @@ export function recoveryPhase(
   const { sessions } = evidence;
   const from = factsOf(evidence).startOf('recovery');
   const until = factsOf(evidence).startOf('final');
+  if (from === undefined || until === undefined) return undefined;
   let timeoutMs = sessions === undefined ? askedMs : 0;
   for (const session of sessions ?? []) {
-    if (session.time <= (until ?? 0)) timeoutMs = Math.max(timeoutMs, session.timeoutMs ?? 0);
+    if (session.time <= until) timeoutMs = Math.max(timeoutMs, session.timeoutMs ?? 0);
   }
-  if (from === undefined || until === undefined || timeoutMs === 0) return undefined;
+  if (timeoutMs === 0) return undefined;
   return { from, until, timeoutNs: timeoutMs * 1e6 };
 }

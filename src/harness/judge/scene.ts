@@ -1,19 +1,13 @@
 /** Chooses the one example of a finding that the terminal, the timeline, the logs and the message trace show, and its faults. */
 
-import { counted } from '../../base/counted.ts';
-import { nodeWord } from '../../base/node-word.ts';
-import { shortened } from '../../base/plain-text.ts';
-import { type Finding, isAboutWrite } from '../../checker/findings.ts';
+import { type Finding, isAboutWrite, lossOf } from '../../checker/findings.ts';
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
-import { clientOf, formatTime, serversOf } from '../../checker/report.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
-import { lossOf } from './headline.ts';
-import { describeGaps, faultsOf, gapsOf } from './losses.ts';
-import { faultList, faultsThatMet, lastToEnd, type Place, placeOf } from './met-faults.ts';
-import { valueWords } from './value-words.ts';
+import { faultsOf, type Gap, gapsOf } from './losses.ts';
+import { faultsThatMet, lastToEnd, type Place, placeOf } from './met-faults.ts';
 
 export interface Run {
   readonly history: readonly HistoryEntry[];
@@ -31,9 +25,33 @@ export interface Scene {
   readonly example: Operation | undefined;
   /** The faults that met the example or its node. */
   readonly faults: readonly Fault[];
-  /** The same in words. */
-  readonly met: string;
+  readonly encounter: Encounter;
 }
+
+/** How the faults of a scene relate to its finding. */
+export type Encounter =
+  | { readonly code: 'no-fault-in-run' }
+  /** `gap` has the example, and is one of `gaps`. */
+  | { readonly code: 'lost-writes'; readonly gap: Gap; readonly gaps: readonly Gap[] }
+  /** The faults overlapped the first call that got no response. */
+  | { readonly code: 'unanswered-call' }
+  /** The faults `during` overlapped the call. The faults `between` affected the nodes at other times of the scene. */
+  | {
+      readonly code: 'call';
+      readonly call: Operation;
+      readonly nodes: readonly number[];
+      readonly during: readonly Fault[];
+      readonly between: readonly Fault[];
+    }
+  /** The faults affected these nodes during the scene, but overlapped no call. */
+  | { readonly code: 'nodes'; readonly nodes: readonly number[] }
+  /** No fault affected these nodes at this time. The scene has the last fault that did, if there was one. */
+  | {
+      readonly code: 'none';
+      readonly nodes: readonly number[];
+      readonly time: number;
+      readonly activeElsewhere: number;
+    };
 
 export function operationsOf({ anomaly }: Finding, run: Run): readonly Operation[] {
   const mentioned = new Set(anomaly?.entries);
@@ -50,7 +68,7 @@ export function sceneOf(finding: Finding, run: Run, time: number): Scene {
   const operations = operationsOf(finding, run);
   const scene = lossScene(finding, run, operations) ?? callScene(finding, run, operations, time);
   const isQuiet = factsOf(run).timeline.faults.length === 0;
-  return isQuiet ? { ...scene, met: 'no fault was injected in this run' } : scene;
+  return isQuiet ? { ...scene, encounter: { code: 'no-fault-in-run' } } : scene;
 }
 
 function lossScene(finding: Finding, run: Run, operations: Scene['operations']): Scene | undefined {
@@ -59,7 +77,8 @@ function lossScene(finding: Finding, run: Run, operations: Scene['operations']):
   const gaps = loss === undefined ? [] : gapsOf(loss, facts.operations, facts.timeline.faults);
   const gap = gaps.find(({ writes }) => operations.some((one) => writes.includes(one))) ?? gaps[0];
   if (gap === undefined) return undefined;
-  const [{ writes }, faults] = [gap, [...faultsOf(gap), ...gap.earlier]];
+  const { writes } = gap;
+  const faults = [...faultsOf(gap), ...gap.earlier];
   const example = operations.find((one) => writes.includes(one)) ?? writes[0];
   const to = Math.max(endOf(writes.at(-1) ?? example), ...faults.map(({ applied }) => applied));
   return {
@@ -68,7 +87,7 @@ function lossScene(finding: Finding, run: Run, operations: Scene['operations']):
     operations,
     example,
     faults,
-    met: describeGaps(gap, gaps),
+    encounter: { code: 'lost-writes', gap, gaps },
   };
 }
 
@@ -88,7 +107,6 @@ function callScene(
   const places = [example, witness].flatMap((one) => (one === undefined ? [] : placeOf(one).nodes));
   const nodes = [...new Set([...(anomaly?.nodes ?? []), ...places])];
   const place: Place = { nodes, client: example?.invoke.client };
-  const where = nodes.length === 0 ? `a ${nodeWord()}` : serversOf(nodes);
   const metCall = (call: Operation | undefined): readonly Fault[] =>
     call === undefined ? [] : faultsThatMet(all, placeOf(call), spanOf(call));
 
@@ -97,8 +115,8 @@ function callScene(
     const next = metCall(example).findIndex(({ requested }) => requested > example.invoke.time);
     const faults = metCall(example).slice(0, next < 0 ? undefined : next + 1);
     const to = Math.min(time, endOf(example));
-    if (faults.length === 0) return withLastFault({ ...scene, to }, all, place, where, from);
-    return { ...scene, to, faults, met: `the first unanswered call met ${faultList(faults)}` };
+    if (faults.length === 0) return withLastFault({ ...scene, to }, all, place, from);
+    return { ...scene, to, faults, encounter: { code: 'unanswered-call' } };
   }
   const isOwn = (call: Operation | undefined): boolean =>
     call !== undefined && call.invoke.time <= time;
@@ -106,71 +124,36 @@ function callScene(
   const hit = calls.find((call) => metCall(call).length > 0);
   if (hit !== undefined) {
     const faults = metCall(hit);
-    const call = `the call ${hit.f} of ${clientOf(hit.invoke)}`;
     // A wrong answer may show what an earlier fault has done to its node.
     const between = faultsThatMet(all, place, { from, until: time }).filter(
       (one) => !faults.includes(one),
     );
-    const also =
-      between.length === 0
-        ? ''
-        : `; from ${formatTime(from)} on, ${where} also met ${faultList(between)}`;
     return {
       ...scene,
       to: Math.max(time, endOf(hit)),
       faults: [...faults, ...between],
-      met: `${call} met ${faultList(faults)}${also}`,
+      encounter: { code: 'call', call: hit, nodes, during: faults, between },
     };
   }
   // A write may be repeated at any time before the read that shows it.
   const to = Math.max(time, ...(isAboutWrite(finding) ? operations : []).map(endOf));
   const faults = faultsThatMet(all, place, { from, until: to });
-  if (faults.length === 0) return withLastFault({ ...scene, to }, all, place, where, to);
-  const [first, last] = [formatTime(from), formatTime(to)];
-  const when = first === last ? `at ${last}` : `between ${first} and ${last}`;
-  const spared = example === undefined ? '' : 'no fault met the calls, but ';
-  return { ...scene, to, faults, met: `${spared}${when} ${where} met ${faultList(faults)}` };
+  if (faults.length === 0) return withLastFault({ ...scene, to }, all, place, to);
+  return { ...scene, to, faults, encounter: { code: 'nodes', nodes } };
 }
 
 /** A mistake often comes with the recovery from a fault. */
 function withLastFault(
-  scene: Omit<Scene, 'faults' | 'met'>,
+  scene: Omit<Scene, 'faults' | 'encounter'>,
   all: readonly Fault[],
   place: Place,
-  where: string,
   time: number,
 ): Scene {
-  const [last] = lastToEnd(faultsThatMet(all, place, { from: 0, until: time }));
-  const open = all.filter(({ held }) => overlaps(held, { from: scene.from, until: time })).length;
-  const elsewhere = open === 0 ? '' : `, with ${counted(open, 'fault')} open elsewhere`;
-  if (last === undefined)
-    return {
-      ...scene,
-      faults: [],
-      met: `no fault had met ${where} by ${formatTime(time)}${elsewhere}`,
-    };
-  const met = `no fault met ${where} at ${formatTime(time)}${elsewhere}; the last one that did was ${faultList([last])}`;
-  return { ...scene, faults: [last], met };
-}
-
-const ELEMENTS_SAID_MAX = 20;
-const ERROR_MAX = 80;
-
-export function operationText({ invoke, completion }: Operation): string {
-  const [asked, got] = [invoke.value, completion?.value].map((value) =>
-    Array.isArray(value) && value.length > ELEMENTS_SAID_MAX
-      ? counted(value.length, 'element')
-      : valueWords(value),
-  );
-  const call = [invoke.f, valueWords(invoke.key), asked].filter(Boolean).join(' ');
-  const answer = got === undefined || got === asked ? '' : ` → ${got}`;
-  const by = completion?.node === undefined ? '' : ` from ${nodeWord()} ${completion.node}`;
-  const error =
-    completion?.error === undefined ? '' : ` (${shortened(completion.error, ERROR_MAX)})`;
-  const outcome = completion?.type === 'info' ? 'no certain answer' : completion?.type;
-  const end =
-    completion === undefined
-      ? 'never answered'
-      : `${outcome}${error}${by} at ${formatTime(completion.time)}`;
-  return `${clientOf(invoke)}: ${call}${answer}, ${end}`;
+  const faults = lastToEnd(faultsThatMet(all, place, { from: 0, until: time }));
+  const active = all.filter(({ held }) => overlaps(held, { from: scene.from, until: time }));
+  return {
+    ...scene,
+    faults,
+    encounter: { code: 'none', nodes: place.nodes, time, activeElsewhere: active.length },
+  };
 }

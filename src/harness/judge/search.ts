@@ -1,6 +1,8 @@
 /** Reports the outcome of a plan's search. */
+
 import { counted } from '../../base/counted.ts';
 import type { Checker } from '../../checker/checker.ts';
+import { inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { RunResult } from '../interfaces/result.ts';
@@ -21,13 +23,17 @@ export const searchChecker: Checker<Evidence> = {
           const summary = `${all}${counted(cases, 'case')} of the search ${asked.name} passed`;
           return { ...result, verdict: 'pass', summary, anomalies: [] };
         }
-        const message = `${failure.replace(/\.$/, '')} (search ${asked.name})`;
-        const anomalies = [{ kind: 'case-failed', message, entries: [index] }];
-        return { ...result, verdict: 'violation', summary: message, anomalies };
+        const wording = inClauses(failure.replace(/\.$/, ''), ` (search ${asked.name})`);
+        const anomalies = [{ kind: 'case-failed', ...wording, entries: [index] }];
+        return { ...result, verdict: 'violation', summary: wording.message, anomalies };
       }),
 };
 
 /** Returns undefined for a run that is no search. Each case has its own servers and faults, so those of the result say nothing. */
 export function searchNameOf({ checks, nemesis }: RunResult): string | undefined {
-  return checks.some(({ promise }) => promise === searchChecker.promise) ? nemesis[0] : undefined;
+  // A user's checker may have the same name, but it belongs to the application.
+  const isSearch = checks.some(
+    ({ checker, layer }) => checker === searchChecker.name && layer === searchChecker.layer,
+  );
+  return isSearch ? nemesis[0] : undefined;
 }

@@ -1,6 +1,8 @@
 /** Judges the leaders that a run has recorded. */
+
 import type { Checker } from '../../checker/checker.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
+import { inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, type Span } from '../facts/spans.ts';
@@ -29,9 +31,11 @@ export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
       const during = faults.filter(({ held }) => overlaps(held, span)).map(({ kind }) => kind);
       findings.add({
         kind: 'two-leaders',
-        message:
-          `nodes ${nodes.join(' and ')} both claimed to lead${group === undefined ? '' : ` the group ${group}`} from ${formatTime(sinceNs)} to ${formatTime(time)}, ` +
-          `in ${answers} alternating answers${during.length === 0 ? '' : `, during ${during.join(' and ')}`}`,
+        ...inClauses(
+          `nodes ${nodes.join(' and ')} both claimed to lead${group === undefined ? '' : ` the group ${group}`} from ${formatTime(sinceNs)} to ${formatTime(time)}`,
+          `, in ${answers} alternating answers`,
+          during.length === 0 ? '' : `, during ${during.join(' and ')}`,
+        ),
         entries: [index],
         time,
         nodes,

@@ -104,12 +104,20 @@ export function membersOf(text: string): Map<string, string> | undefined {
 }
 
 /** `always("it is sorted") is false (app.mjs:12): {"list":[2,1]}`, with `where` in front of the line. */
-export function describeBroken({ kind, message, place, details }: Assertion, where = ''): string {
+export function describeBroken(broken: Assertion, where = ''): string {
+  return brokenClauses(broken, where).join('');
+}
+
+/** The assertion and where it broke, its line of source, and its details. A clause that is not known is empty. */
+export function brokenClauses(
+  { kind, message, place, details }: Assertion,
+  where: string,
+): string[] {
   const quoted = JSON.stringify(message);
   const what =
     kind === 'thrown'
       ? `the assertion ${quoted} failed`
       : `${kind}(${quoted}) ${kind === 'always' ? 'is false' : 'is reached'}`;
   const line = place === undefined ? '' : ` (${place.replace(/.*[\\/]/, '')})`;
-  return `${what}${where}${line}${details === undefined ? '' : `: ${details}`}`;
+  return [`${what}${where}`, line, details === undefined ? '' : `: ${details}`];
 }

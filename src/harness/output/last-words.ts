@@ -17,3 +17,20 @@ export function lastWordOf(lines: readonly string[]): string {
   // Umpire's programs print what happened, and the reason below it.
   return [said[at - 1], line.replace(WHY, '')].filter(Boolean).join(': ');
 }
+
+export interface ExitReason {
+  readonly reason: string;
+  readonly ending: string;
+  readonly lastWords: string;
+}
+
+/** `exit code 1` or `signal SIGSEGV` */
+export function processEnding(code: number | null, signal?: string | null): string {
+  return typeof signal === 'string' ? `signal ${signal}` : `exit code ${code}`;
+}
+
+/** Explains an exit by how the program ended and by its last lines of output. */
+export function exitReason(ending: string, lines: readonly string[]): ExitReason {
+  const lastWords = lastWordOf(lines);
+  return { reason: `${ending}; last words: ${lastWords}`, ending, lastWords };
+}

@@ -13,6 +13,8 @@ import type { OutputLine, WholeOutput } from '../output/timed-output.ts';
 export interface Unavailability {
   readonly phase: 'start' | 'setup' | 'final';
   readonly message: string;
+  /** As in an `Anomaly`. */
+  readonly clauses?: readonly string[];
   readonly time: number;
   /** Present if something else than availability is broken. */
   readonly property?: Property;

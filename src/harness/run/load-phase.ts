@@ -1,7 +1,7 @@
 /** The workload phase: the clients run their operations while the nemesis injects its faults. */
 import { all, sleep, type Task } from '../../base/task.ts';
 import { isAboutWrite } from '../../checker/findings.ts';
-import { tell } from '../judge/headline.ts';
+import { headlineOf } from '../judge/finding-text.ts';
 import type { PlanClient } from '../plan/plan.ts';
 import { modesByNode, probeModes } from '../world/shared/ensemble.ts';
 import { betweenPhases } from './between-phases.ts';
@@ -25,7 +25,7 @@ export function* applyLoad(run: Run): Task {
   nemesis.start(function* () {
     const finding = yield* check();
     if (finding === undefined) return;
-    nemesis.decide(tell(finding).headline);
+    nemesis.decide(headlineOf(finding, run.word).sentence);
     run.hasWaitedForWrite ||= isAboutWrite(finding);
   });
   startWatches(run);

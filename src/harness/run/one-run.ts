@@ -14,7 +14,7 @@ import type { Workload } from '../interfaces/workload.ts';
 import type { World, WorldName } from '../interfaces/world.ts';
 import { type Judgement, judge } from '../judge/judge.ts';
 import { drivenIn } from '../judge/lockstep.ts';
-import { namingPlantedBugs } from '../judge/planted-bugs.ts';
+import { withPlantedBugs } from '../judge/planted-bugs.ts';
 import type { MessageRecorder } from '../messages/message-trace.ts';
 import { faultKinds, whyNotInjectable } from '../nemesis/faults.ts';
 import type { Fork } from '../plan/fork.ts';
@@ -250,14 +250,11 @@ function resultOf(
     nemesis.length === 1 ? nemesis[0] : `${nemesis.length}-faults`,
     plan.seed,
   ];
-  const sentence = namingPlantedBugs(judgement, plan.zoo);
   return {
     v: RESULT_VERSION,
     name: name.join('-'),
     verdict: judgement.verdict,
-    sentence,
-    // The sentence repeats one of the reasons literally, so that the report can show it only once.
-    reasons: judgement.reasons.map((reason) => (reason === judgement.sentence ? sentence : reason)),
+    ...withPlantedBugs(judgement, plan.zoo),
     ...(plan.zoo === undefined ? {} : { plantedBugs: plan.zoo }),
     world: world.name,
     workload: plan.workload,

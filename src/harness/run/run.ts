@@ -6,6 +6,7 @@ import type { TracedEvent } from '../../base/server-core.ts';
 import { Signal, start, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
+import { inClauses } from '../../checker/wording.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
@@ -153,10 +154,11 @@ export class Run implements RunContext {
   }
 
   /** Before the first fault, the cause may be a mistake in the description of the system. */
-  noteUnavailable(phase: Unavailability['phase'], message: string): void {
+  noteUnavailable(phase: Unavailability['phase'], ...clauses: readonly string[]): void {
+    const wording = inClauses(...clauses);
     if (phase !== 'final' && mayBeMisconfigured(this.plan, this.workload.system))
-      this.problem(message);
-    else this.unavailable.push({ phase, message, time: this.world.nowNs() });
+      this.problem(wording.message);
+    else this.unavailable.push({ phase, ...wording, time: this.world.nowNs() });
   }
 
   *waitFor<T>(what: string, task: Task<T>): Task<T> {

@@ -25,16 +25,17 @@ export function* requireServing(run: Run, phase: Phase, nodes = run.nodes): Task
     awaitServing(world, nodes, plan.final.timeoutMs, isHopeless, word),
   );
   if (serving.isServing) return serving.modes;
-  run.noteUnavailable(phase, describeOutage(run, phase, nodes, serving));
+  run.noteUnavailable(phase, ...describeOutage(run, phase, nodes, serving));
   throw new NotServing(serving.modes);
 }
 
+/** Returns the clauses of the message. */
 function describeOutage(
   run: Run,
   phase: Phase,
   nodes: readonly number[],
   { modes, seen }: Serving,
-): string {
+): string[] {
   const { plan, world, word } = run;
   const { system } = run.workload;
   // In a test file, "the ensemble" would read as a service that the nodes use.
@@ -42,7 +43,7 @@ function describeOutage(
   const who = isOfTestFile ? 'the nodes' : 'the ensemble';
   const [exit] = world.exits();
   if (phase === 'start' && exit !== undefined)
-    return `${word} ${exit.node} ended while ${who} started: ${describeExit(exit)}`;
+    return [`${word} ${exit.node} ended while ${who} started`, `: ${describeExit(exit)}`];
 
   const healed = nodes.length === run.nodes.length ? 'everything' : 'all but one server';
   const start = isOfTestFile ? 'their start' : 'its start';
@@ -54,11 +55,12 @@ function describeOutage(
       ? '. Only one node may lead, or one in each group if `role` returns { role, group }'
       : '';
   const causes = system.explainOutage?.(run.events, down) ?? advice;
-  const restarts = run.failedRestarts.map((text) => `; ${text}`).join('');
-  return `${who} did not serve within ${plan.final.timeoutMs} ms after ${when}: ${seen}${restarts}${causes}`;
+  const restarts = run.failedRestarts.map((text) => `; ${text}`);
+  const outage = `${who} did not serve within ${plan.final.timeoutMs} ms after ${when}`;
+  return [outage, `: ${seen}`, ...restarts, causes];
 }
 
-function describeExit({ node, reason, output = [] }: ServerExit): string {
+function describeExit({ node, reason, ending = reason, output = [] }: ServerExit): string {
   if (output.length === 0) return reason;
-  return `${reason.split(';')[0]}. Its log is servers/${node}/server.log, beside the report. Its last output:\n${output.map((line) => `    ${line}`).join('\n')}`;
+  return `${ending}. Its log is servers/${node}/server.log, beside the report. Its last output:\n${output.map((line) => `    ${line}`).join('\n')}`;
 }

@@ -1,5 +1,4 @@
 /** Tries the final reads of a workload, and judges their answers. These reads are not part of the history. */
-import { inWordsOf } from '../../base/node-word.ts';
 import { all, type Task } from '../../base/task.ts';
 import { checkSafely } from '../../checker/compose.ts';
 import { type Finding, isDuplicate, violationsIn } from '../../checker/findings.ts';
@@ -101,9 +100,7 @@ export function violationsWith(
   // Only the history is passed on, so the checkers cannot use the evidence of a simulation.
   const evidence = { plan, isSimulated: false, history, events: new Map() };
   return (workload.checkers ?? [])
-    .flatMap((checker) =>
-      inWordsOf(plan, () => checkSafely(checker.name, (known) => checker.check(known), evidence)),
-    )
+    .flatMap((checker) => checkSafely(checker.name, (known) => checker.check(known), evidence))
     .filter(({ verdict }) => verdict === 'violation');
 }
 

@@ -1,9 +1,11 @@
 /** How likely a plan fails, and how likely without each of its faults. This shows which faults a violation needs. */
 
+import type { NodeWord } from '../../base/node-word.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { formatTime } from '../../checker/report.ts';
 import type { FaultRecord, Likelihood, RunResult, Share } from '../interfaces/result.ts';
-import { beginningOf, faultName } from '../judge/met-faults.ts';
+import { faultName } from '../judge/finding-text.ts';
+import { beginningOf } from '../judge/met-faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeCertainty } from './certainty.ts';
 
@@ -53,7 +55,7 @@ export function neededFaults(result: Explained): readonly FaultRecord[] | undefi
 }
 
 /** One sentence for each of the `neededFaults`, one for how often the plan fails, and one for when that became certain. */
-export function describeLikelihood(result: Explained): readonly string[] {
+export function describeLikelihood(result: Explained, word: NodeWord): readonly string[] {
   const { likelihood, certainty, faults } = result;
   if (likelihood === undefined) return [];
   const hasFailed = likelihood.plan.failed > 0;
@@ -62,7 +64,7 @@ export function describeLikelihood(result: Explained): readonly string[] {
     const why = hasFailed
       ? `${failed} of ${runs} runs fail without it`
       : 'shrinking did not remove it';
-    return `${nameOf(fault)} ${needOf(fault, result)}: ${why}`;
+    return `${nameOf(fault, word)} ${needOf(fault, result)}: ${why}`;
   });
   const { failed, runs } = likelihood.plan;
   const isReal = (result.world ?? 'simulation') !== 'simulation';
@@ -86,5 +88,5 @@ export function describeLikelihood(result: Explained): readonly string[] {
 }
 
 /** `kill of server 2 at 3.210 s` */
-const nameOf = (fault: FaultRecord): string =>
-  `${faultName(fault)} at ${formatTime(beginningOf(fault))}`;
+const nameOf = (fault: FaultRecord, word: NodeWord): string =>
+  `${faultName(fault, word)} at ${formatTime(beginningOf(fault))}`;

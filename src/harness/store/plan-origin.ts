@@ -35,6 +35,7 @@ function secretKey(): Buffer | undefined {
   try {
     return readFileSync(keptFile('origin-key', [], make));
   } catch {
+    // Without a key no plan counts as the user's own, so `replay` asks for consent. That is safe, and a read-only cache is no error.
     return undefined;
   }
 }

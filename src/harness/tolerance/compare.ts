@@ -5,6 +5,7 @@
 
 import { Findings } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
+import { inClauses } from '../../checker/wording.ts';
 import type { WorldName } from '../interfaces/world.ts';
 import type { GroupObservation, Observation, Outcome } from './observation.ts';
 import { describePattern, type Pattern } from './pattern.ts';
@@ -92,7 +93,7 @@ export function compareOne(
     } else if (outcome === 'served' && !mustServe.has(name)) {
       findings.add({
         kind: 'served-without-quorum',
-        message: `${where}: ${name} served, which the model forbids: ${evidence}`,
+        ...inClauses(`${where}: ${name} served, which the model forbids`, `: ${evidence}`),
         entries: [],
         ...when,
         nodes: members,
@@ -102,7 +103,10 @@ export function compareOne(
     } else if (outcome === 'refused' && mustServe.has(name)) {
       findings.add({
         kind: 'refused-with-quorum',
-        message: `${where}: ${name} refused, where the model says that it serves: ${evidence}`,
+        ...inClauses(
+          `${where}: ${name} refused, where the model says that it serves`,
+          `: ${evidence}`,
+        ),
         entries: [],
         ...when,
         nodes: members,

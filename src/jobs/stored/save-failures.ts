@@ -1,6 +1,6 @@
 /** Saves the runs of a job that are kept in full, and describes each group of its failures. */
 
-import { inWordsOf } from '../../base/node-word.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import { commandLine } from '../../build/installation.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
 import {
@@ -71,9 +71,12 @@ export function saveFailures(
     size: sizeOf(plan),
     isMinimal,
     needs: isTimed(plan)
-      ? inWordsOf(plan, () => describeLikelihood(run.result))
+      ? describeLikelihood(run.result, nodeWordOf(plan))
       : [
-          [`shrunk to ${sizeOf(plan)}`, explanationOf(run.result).circumstance ?? []]
+          [
+            `shrunk to ${sizeOf(plan)}`,
+            explanationOf(run.result, nodeWordOf(plan)).circumstance ?? [],
+          ]
             .flat()
             .join('; '),
         ],
@@ -85,7 +88,7 @@ export function saveFailures(
     return {
       ...{ verdict, property, count: results.length, sentence, seed },
       command: commandLine('replay', argumentsFor(first)),
-      ...withObstacles(explanationOf(first), run),
+      ...withObstacles(explanationOf(first, nodeWordOf(run?.plan)), run),
       ...(shrunk && { shrunk: saveShrunk(shrunk, property) }),
       ...(run && { run: save(run) }),
     };

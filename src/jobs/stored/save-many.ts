@@ -113,6 +113,7 @@ function saveMany(
     sentence,
     reasons: allReasons,
     ...(plantedBugs.length > 0 && { plantedBugs }),
+    ...(plantedBugs.length > 0 && verdict === 'pass' && { bareSentence: good }),
     ...(failures.length > 0 && { failures, remarks: ownRemarks }),
     seed: asked.seed,
     planHash: null,

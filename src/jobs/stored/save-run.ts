@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { inWordsOf } from '../../base/node-word.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import { ExitCode, hasCounted, type RunResult } from '../../harness/interfaces/result.ts';
@@ -209,6 +209,7 @@ export function summarizeRun(
     sentence: result.sentence,
     reasons: result.reasons,
     ...(result.plantedBugs && { plantedBugs: result.plantedBugs }),
+    ...(result.bareSentence !== undefined && { bareSentence: result.bareSentence }),
     seed: result.seed,
     planHash: result.planHash,
     traceHash: result.traceHash,
@@ -220,7 +221,7 @@ export function summarizeRun(
         .filter(({ isOwed, count }) => !isOwed && count > 0)
         .map(({ name, count }) => [name, count]),
     ),
-    needs: inWordsOf(run.plan, () => describeLikelihood(result)),
+    needs: describeLikelihood(result, nodeWordOf(run.plan)),
     ...leadsOf(directory.path, { ...run, result }),
     exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(result.verdict),
     paths: {

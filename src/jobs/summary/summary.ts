@@ -14,6 +14,8 @@ export interface Summary {
   readonly remarks?: readonly string[];
   /** The bugs of the zoo that were put into the sources. */
   readonly plantedBugs?: readonly string[];
+  /** Present if `sentence` names those bugs: the sentence without them. */
+  readonly bareSentence?: string;
   /** The version that real servers reported, if they are not only Umpire's. */
   readonly serverVersion?: string;
   readonly seed: string;

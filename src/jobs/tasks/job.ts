@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { required } from '../../base/assert.ts';
-import { inWordsOf } from '../../base/node-word.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import { ExitCode } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
@@ -136,7 +136,7 @@ async function summarizeOne(
   if (shrunk === undefined) return summary;
   const folder = new RunDirectory(directory.file('shrunk'));
   const saved = saveFinished(folder, shrunk.run, { traits: context.testbed.traits });
-  const needs = inWordsOf(run.plan, () => describeLikelihood(saved));
+  const needs = describeLikelihood(saved, nodeWordOf(run.plan));
   return {
     ...summary,
     needs,

@@ -1,5 +1,4 @@
 /** Boots the page's script: unpacks the data, and ties the canvas to pointer, keys, search and links. */
-import { setNodeWord } from '../../base/node-word.ts';
 import type { Payload } from '../payload.ts';
 import { Chart, type Hit } from './chart.ts';
 import { fillFacts, fillList, hitFacts, operationFacts } from './details.ts';
@@ -362,7 +361,6 @@ listenToCopies();
 if (document.getElementById('data') !== null) {
   readPayload()
     .then((payload) => {
-      setNodeWord(payload.nodeWord);
       new Page(payload);
       document.documentElement.dataset.ready = 'yes';
     })

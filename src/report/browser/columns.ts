@@ -125,12 +125,19 @@ export function textOf(
   return payload.texts[operations.texts[column][row] as number] ?? '';
 }
 
-/** Request and answer of an operation in one line. */
-export function operationText(payload: Payload, operations: Operations, row: number): string {
-  const [f, key, value, result] = (['f', 'key', 'value', 'result'] as const).map((column) =>
+/** The request of an operation, such as `write x 3`. */
+export function requestText(payload: Payload, operations: Operations, row: number): string {
+  const texts = (['f', 'key', 'value'] as const).map((column) =>
     textOf(payload, operations, row, column),
   );
-  return [f, key, value, result && `→ ${result}`].filter(Boolean).join(' ');
+  return texts.filter(Boolean).join(' ');
+}
+
+/** Request and answer of an operation in one line. */
+export function operationText(payload: Payload, operations: Operations, row: number): string {
+  const request = requestText(payload, operations, row);
+  const result = textOf(payload, operations, row, 'result');
+  return result === '' ? request : `${request} → ${result}`;
 }
 
 export function clientText(

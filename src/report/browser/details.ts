@@ -1,7 +1,7 @@
 /** Describes the item under the pointer or the selected one. Uses text nodes only. */
 
+import { required } from '../../base/assert.ts';
 import { formatCount } from '../../base/counted.ts';
-import { nodeWord } from '../../base/node-word.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import type { Payload } from '../payload.ts';
 import { roleAt } from './boxes.ts';
@@ -24,7 +24,7 @@ export function operationFacts(payload: Payload, operations: Operations, row: nu
     ['invoked', formatTime(start)],
     ['took', isPending ? 'never completed' : formatDuration(end - start)],
     ['client', clientText(payload, operations, row)],
-    [nodeWord(), node === 0 ? '' : String(node)],
+    [payload.nodeWord, node === 0 ? '' : String(node)],
     ['zxid', read('zxid')],
     ['session', read('session')],
     ['plan', read('op')],
@@ -47,12 +47,12 @@ export function hitFacts(scene: Scene, hit: Hit): { title: string; facts: Fact[]
     };
   }
   if (hit.kind === 'anomaly') {
-    const anomaly = payload.anomalies[hit.anomaly];
+    const anomaly = required(payload.anomalies[hit.anomaly], 'the anomaly under the pointer');
     return {
-      title: `${hit.anomaly + 1}. ${anomaly?.kind ?? ''}`,
+      title: `${hit.anomaly + 1}. ${anomaly.kind}`,
       facts: [
-        ['checker', anomaly?.checker ?? ''],
-        ['what', anomaly?.message ?? ''],
+        ['checker', anomaly.checker],
+        ['what', anomaly.message],
       ],
     };
   }
@@ -61,13 +61,12 @@ export function hitFacts(scene: Scene, hit: Hit): { title: string; facts: Fact[]
 }
 
 function faultFacts(scene: Scene, index: number): { title: string; facts: Fact[] } {
-  const fault = scene.payload.faults[index];
-  if (fault === undefined) return { title: '', facts: [] };
+  const fault = required(scene.payload.faults[index], 'the fault under the pointer');
   const moment = (time: number | null) => (time === null ? 'not' : formatTime(time));
   return {
     title: `${fault.kind} (${fault.id})`,
     facts: [
-      [`${nodeWord()}s`, fault.nodes.join(', ')],
+      [`${scene.payload.nodeWord}s`, fault.nodes.join(', ')],
       ['requested', formatTime(fault.requested)],
       ['applied', moment(fault.applied)],
       ['verified', moment(fault.verified)],

@@ -1,5 +1,4 @@
 /** The upper panels: faults, the role of each server, and the operations of each client. */
-import { nodeWord } from '../../base/node-word.ts';
 import { firstIndex } from '../../base/search.ts';
 import { formatTime } from '../format.ts';
 import type { PayloadFault, ServerSpan } from '../payload.ts';
@@ -112,7 +111,7 @@ function drawFault(
     const isInside = whole.width > width + (beside === undefined ? 16 : 70);
     return { text, width, x: isInside ? whole.x + 8 : beside };
   };
-  const long = place(faultText(fault));
+  const long = place(faultText(fault, scene.payload.nodeWord));
   const {
     text,
     width,
@@ -149,13 +148,13 @@ export function drawServers(scene: Scene): void {
   panelTitle(
     scene,
     layout.servers,
-    nodeWord() === 'node' ? 'Nodes' : 'Servers',
+    payload.nodeWord === 'node' ? 'Nodes' : 'Servers',
     legend.join(' · '),
   );
   const nodes = serverNodes(scene);
   for (const [row, node] of nodes.entries()) {
     const y = layout.servers.top + TITLE_HEIGHT + row * SERVER_HEIGHT;
-    gutterText(scene, `${nodeWord()} ${node}`, y + SERVER_HEIGHT / 2);
+    gutterText(scene, `${payload.nodeWord} ${node}`, y + SERVER_HEIGHT / 2);
     for (const span of payload.spans) {
       if (span.node === node) drawServerSpan(scene, span, y);
     }

@@ -1,7 +1,7 @@
 /** One list of what all nodes logged around a moment. The lines are the user's text, so they never become markup. */
 
 import { counted } from '../../base/counted.ts';
-import { nodeWord } from '../../base/node-word.ts';
+import type { NodeWord } from '../../base/node-word.ts';
 import { firstIndex } from '../../base/search.ts';
 import { mentionsOf } from '../../harness/messages/mentions.ts';
 import { formatTime } from '../format.ts';
@@ -21,10 +21,12 @@ export class Logs {
   readonly #debug: HTMLInputElement;
   readonly #rows: readonly Row[];
   readonly #certainAt: number | undefined;
+  readonly #word: NodeWord;
   #moment = 0;
 
   constructor(root: HTMLElement, payload: Payload) {
     this.#root = root;
+    this.#word = payload.nodeWord;
     this.#certainAt = payload.certainty?.time;
     this.#box = root.querySelector('.mono') as HTMLElement;
     this.#node = root.querySelector('select') as HTMLSelectElement;
@@ -35,7 +37,9 @@ export class Logs {
     const lines = [...markedLines(payload), ...steps];
     this.#rows = [...lines, ...landmarks(payload)].sort((a, b) => a.time - b.time);
     const choices = new Map(
-      lines.toSorted((a, b) => a.node - b.node).map((line) => [keyOf(line), nameOf(line)]),
+      lines
+        .toSorted((a, b) => a.node - b.node)
+        .map((line) => [keyOf(line), nameOf(line, this.#word)]),
     );
     this.#node.append(...Array.from(choices, ([key, name]) => new Option(name, key)));
     const hasDebug = lines.some(({ level }) => level === 'debug');
@@ -60,9 +64,9 @@ export class Logs {
     );
     const next = firstIndex(rows.length, (at) => (rows[at] as Row).time > moment);
     this.#box.replaceChildren(
-      ...nearest(rows.slice(0, next), 'earlier', LINES_AROUND),
+      ...nearest(rows.slice(0, next), 'earlier', LINES_AROUND, this.#word),
       make('hr'),
-      ...nearest(rows.slice(next), 'later', LINES_AROUND),
+      ...nearest(rows.slice(next), 'later', LINES_AROUND, this.#word),
     );
     // The steps to the violation follow the moment of certainty, and precede the evidence.
     scrollToMarks(this.#root, moment === this.#certainAt ? 0.2 : 0.6);
@@ -71,8 +75,8 @@ export class Logs {
 
 const keyOf = ({ node, source }: Row): string => source ?? String(node);
 
-const nameOf = ({ node, source = 'test' }: Row): string =>
-  node === 0 ? source : `${nodeWord()} ${node}`;
+const nameOf = ({ node, source = 'test' }: Row, word: NodeWord): string =>
+  node === 0 ? source : `${word} ${node}`;
 
 export function markedLines({ output, example }: Payload): readonly Row[] {
   const marked =
@@ -105,8 +109,8 @@ function landmarks(payload: Payload): Row[] {
     time === null ? [] : [{ kind, time, node: 0, text }];
   return [
     ...faults.flatMap((fault) => [
-      ...row('fault', fault.begun, `${faultText(fault)} begins`),
-      ...row('fault', fault.healed, `${faultText(fault)} ends`),
+      ...row('fault', fault.begun, `${faultText(fault, payload.nodeWord)} begins`),
+      ...row('fault', fault.healed, `${faultText(fault, payload.nodeWord)} ends`),
     ]),
     ...row('out', certainty?.time ?? null, 'The violation is certain from here on.'),
     ...violationRows(payload).map((one) => ({ ...one, node: 0 })),
@@ -114,15 +118,20 @@ function landmarks(payload: Payload): Row[] {
 }
 
 /** Returns the rows that are nearest to the moment, and a button that adds more of them. */
-function nearest(rows: readonly Row[], side: 'earlier' | 'later', count: number): HTMLElement[] {
+function nearest(
+  rows: readonly Row[],
+  side: 'earlier' | 'later',
+  count: number,
+  word: NodeWord,
+): HTMLElement[] {
   const [shown, rest] =
     side === 'later'
       ? [rows.slice(0, count), rows.slice(count)]
       : [rows.slice(-count), rows.slice(0, -count)];
-  const elements = shown.flatMap((row) => lineElements(row, nameOf(row)));
+  const elements = shown.flatMap((row) => lineElements(row, nameOf(row, word)));
   if (rest.length === 0) return elements;
   const more = make('button', counted(rest.length, `${side} line`));
-  more.addEventListener('click', () => more.replaceWith(...nearest(rest, side, MORE_LINES)));
+  more.addEventListener('click', () => more.replaceWith(...nearest(rest, side, MORE_LINES, word)));
   return side === 'later' ? [...elements, more] : [more, ...elements];
 }
 

@@ -2,7 +2,6 @@
  * Draws one moment of a message trace: nodes with their roles and faults, clients with their operations, the machines of
  * services, and the last message of each link.
  */
-import { nodeWord } from '../../base/node-word.ts';
 import {
   clientNumber,
   type Endpoint,
@@ -12,7 +11,7 @@ import {
 } from '../../harness/messages/message-trace.ts';
 import { roleAt } from './boxes.ts';
 import { emptyStrip, type Pen } from './canvas.ts';
-import { operationText } from './columns.ts';
+import { operationText, requestText } from './columns.ts';
 import { drawDot, drawTraffic, type Picture, type Place } from './draw-traffic.ts';
 import {
   type Columns,
@@ -77,7 +76,7 @@ export function drawMoment(canvas: HTMLCanvasElement, moment: Moment): string {
     else drawClient(pen, moment, client, place);
   }
   const names = sides.map((nodes) => nodes.map((node) => shortName(moment, node)).join(', '));
-  return hasWall ? `${nodeWord()}s ${names.join(' and ')} cannot reach each other` : '';
+  return hasWall ? `${scene.payload.nodeWord}s ${names.join(' and ')} cannot reach each other` : '';
 }
 
 function shortName({ trace }: Moment, node: number): string {
@@ -187,9 +186,9 @@ function drawClient(pen: Pen, moment: Moment, client: number, { x, y }: Place): 
   pen.fillStyle = theme.ink;
   pen.fillText(`${client}`, x, y + 0.5, 2 * RADIUS.client - 3);
   if (width < WIDE || row === undefined) return;
-  const words = operationText(payload, operations, row);
   // The answer of an open operation is not there yet.
-  const text = fitText(pen, isOpen ? (words.split(' → ')[0] ?? '') : words, width * 0.17);
+  const describe = isOpen ? requestText : operationText;
+  const text = fitText(pen, describe(payload, operations, row), width * 0.17);
   const offset = 22 + pen.measureText(text).width / 2;
   pen.fillStyle = isOpen ? theme.ink : theme.quiet;
   pen.fillText(text, x < width / 2 ? x + offset : x - offset, y);

@@ -1,5 +1,5 @@
 /** The data that the panels draw, and the position of each panel. */
-import { nodeWord } from '../../base/node-word.ts';
+import type { NodeWord } from '../../base/node-word.ts';
 import type { Payload, PayloadFault } from '../payload.ts';
 import type { Lane, Operations } from './columns.ts';
 import type { Theme } from './theme.ts';
@@ -74,9 +74,9 @@ export function packFaults(
 }
 
 /** A fault of clients has no servers. */
-export function faultText({ kind, nodes }: PayloadFault): string {
+export function faultText({ kind, nodes }: PayloadFault, word: NodeWord): string {
   if (nodes.length === 0) return kind;
-  return `${kind} of ${nodeWord()}${nodes.length === 1 ? '' : 's'} ${nodes.join(', ')}`;
+  return `${kind} of ${word}${nodes.length === 1 ? '' : 's'} ${nodes.join(', ')}`;
 }
 
 /** A fault that was never healed lasts until the axis ends; one never applied is a moment. */

@@ -4,6 +4,7 @@
  * dashed bar has no end: no answer was seen, and the operation may take effect at any later time.
  */
 
+import { required } from '../../base/assert.ts';
 import { compareProcesses, type ProcessName } from '../../checker/history/processes.ts';
 import { placeEvents } from '../../checker/linearizability/draw.ts';
 import { type Html, html } from '../html.ts';
@@ -42,7 +43,7 @@ export function drawLanes({ bars, points = [], label, isWhole = false }: Lanes):
     operations.map((one) => ({ ...one, width: widthOf(one) })),
     GAP,
   );
-  const columnOf: ColumnOf = (rank) => columns.get(rank) ?? 0;
+  const columnOf: ColumnOf = (rank) => required(columns.get(rank), `the column of event ${rank}`);
   const momentOf = moments(points, columns);
   const rightOf = (operation: PageOperation): number =>
     operation.end === null

@@ -2,6 +2,7 @@
  * A behaviour as a sequence chart: one lane per participant, time downwards, an arrow for each message, and a
  * dot for a step without a message. The name of each step and its changes are beside it. Static SVG.
  */
+import { required } from '../../base/assert.ts';
 import { type Html, html } from '../html.ts';
 import type { PageArrow, PageStep, PageTrace } from './input.ts';
 
@@ -34,7 +35,7 @@ export function traceChart(trace: PageTrace): Html {
   return html`<div class="drawing"><svg viewBox="0 0 ${width} ${height}" width="${width}"
  height="${height}" role="img" aria-label="${label}">
 ${frame.lanes.map((lane) => laneLine(frame, lane, height))}
-${trace.steps.map((step, index) => drawStep(frame, step, index + 1, tops[index] ?? 0))}
+${trace.steps.map((step, index) => drawStep(frame, step, index + 1, required(tops[index], 'the top of a step')))}
 ${trace.loopsTo === undefined ? '' : drawLoop(frame, trace.loopsTo, height - STEP_PADDING)}
 </svg></div>`;
 }

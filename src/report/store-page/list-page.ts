@@ -112,8 +112,8 @@ function row(entry: StoreEntry): Html {
   const pick = entry.isRun
     ? html`<input type="checkbox" name="run" value="${path}" aria-label="Compare ${name}">`
     : '';
-  // The verdict beside it says the same, and the cell is narrow.
-  const finding = sentence.replace(/^The run proves nothing: /, '');
+  // The cell is narrow, and the verdict beside it already says that the run proves nothing.
+  const finding = entry.cause ?? sentence;
   const link = `/run/${path.split('/').map(encodeURIComponent).join('/')}`;
   const took =
     entry.durationMs === undefined ? '' : `took ${formatDuration(entry.durationMs * 1e6)}`;

@@ -19,6 +19,8 @@ export interface StoreEntry {
   /** Undefined: the run was stopped before its end. */
   readonly verdict: Verdict | undefined;
   readonly sentence: string;
+  /** For a single run with a harness error: its first reason. */
+  readonly cause?: string;
   /** Entries of the zoo in its sources. Its findings may come from these bugs. */
   readonly plantedBugs: readonly string[];
   /** These four have several values for a portfolio, and none where the result does not say. */
@@ -111,10 +113,13 @@ function factsOf(result: Result): ResultFacts {
   const all = (key: string): string[] => [
     ...new Set([result, ...runs].flatMap((one) => one[key] ?? []).map(String)),
   ];
+  const isBrokenRun = result.verdict === 'harness-error' && result.planHash !== undefined;
+  const [cause] = isBrokenRun && Array.isArray(result.reasons) ? result.reasons : [];
   return {
     name: text(result.name),
     verdict: verdictOf(result.verdict),
     sentence: text(result.sentence),
+    ...(typeof cause === 'string' && { cause }),
     plantedBugs: Array.isArray(result.plantedBugs) ? result.plantedBugs.map(String) : [],
     worlds: all('world'),
     systems: all('system'),

@@ -22,7 +22,7 @@ export function renderToleranceReport(input: ToleranceReportInput): string {
     about: ['tolerance', input.date],
     style: pictureStyle,
     body: html`${headline({ verdict, sentence, facts })}
-${failures.length === 0 ? '' : html`<section><h2>Failures</h2>${triageList(failures, input.zoo)}</section>`}
+${failures.length === 0 ? '' : html`<section><h2>Failures</h2>${triageList(failures)}</section>`}
 <section id="tolerance"><h2>How many servers may be lost?</h2>
 <p>A square is a number of crashed servers: <b>served</b> means that a client wrote, was acknowledged and read
 it back; <b>refused</b> that every living server kept answering that it is not serving, and that the same

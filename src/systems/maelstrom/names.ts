@@ -2,6 +2,7 @@
  * The harness and the checkers count nodes from 1 and clients from 0. In the texts of a result, nodes get the names that
  * they have in their messages. A client speaks to one node, whose name says more than the number of the client.
  */
+import { mapTexts } from '../../checker/wording.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
 import { nodeName, type TestParams } from './params.ts';
 
@@ -29,11 +30,7 @@ export function withNodeNames(result: RunResult, params: Partial<TestParams>): R
     checks: result.checks.map((check) => ({
       ...check,
       summary: nameIn(check.summary),
-      anomalies: check.anomalies.map(({ message, story, ...anomaly }) => ({
-        ...anomaly,
-        message: nameIn(message),
-        ...(story === undefined ? {} : { story: story.map(nameIn) }),
-      })),
+      anomalies: check.anomalies.map((anomaly) => mapTexts(anomaly, nameIn)),
     })),
     faults: result.faults.map((fault) => ({ ...fault, evidence: nameIn(fault.evidence) })),
   };

@@ -9,7 +9,7 @@ const sample = sampleRun({ operations: 4 });
 
 test('Markdown has it as a block of code', () => {
   const reasons = [['the smallest program that fails:', ...story].join('\n')];
-  expect(renderMarkdown({ ...sample.result, reasons })).toContain(
+  expect(renderMarkdown({ ...sample.result, reasons }, 'server')).toContain(
     ['```', ...story, '```'].join('\n'),
   );
 });

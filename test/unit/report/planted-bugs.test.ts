@@ -31,7 +31,7 @@ test('the headline of the report and of the summary', () => {
   expect(page).toContain('<b>Violation, with a planted bug</b>');
   expect(page).toContain('say nothing about the real servers');
   expect(renderReport(input)).toContain('<b>Violation</b>');
-  expect(renderMarkdown(planted)).toContain('Violation, with a planted bug');
+  expect(renderMarkdown(planted, 'server')).toContain('Violation, with a planted bug');
 });
 
 test('the list of the store, where only real violations are found as such', () => {

@@ -48,6 +48,11 @@ test('every run is on one of the pages, the newest first', () => {
 test('a harness error is listed with its cause first, because the column is narrow', () => {
   const [entry] = all as [StoreEntry];
   const sentence = 'The run proves nothing: server 1 ended';
-  const broken: StoreEntry = { ...entry, verdict: 'harness-error', sentence };
+  const broken: StoreEntry = {
+    ...entry,
+    verdict: 'harness-error',
+    sentence,
+    cause: 'server 1 ended',
+  };
   expect(open('/', [broken])).toContain('report.html">server 1 ended</a>');
 });

@@ -145,7 +145,7 @@ describe('JUnit of a tolerance', () => {
 describe('Markdown', () => {
   it('says what broke, what was not exercised and how to run it again', () => {
     const { result } = sampleRun({ operations: 40 });
-    const text = renderMarkdown(result);
+    const text = renderMarkdown(result, 'server');
     expect(text).toContain('## ❌ Violation');
     expect(text).toContain('Not exercised: fault clock-bump verified and overlapped (required)');
     expect(text).toContain(result.replay[0]);
@@ -153,7 +153,7 @@ describe('Markdown', () => {
 
   it('escapes what would be markup', () => {
     const { result } = sampleRun({ operations: 40 });
-    const text = renderMarkdown({ ...result, sentence: 'a | b <img> `c`\n# d' });
+    const text = renderMarkdown({ ...result, sentence: 'a | b <img> `c`\n# d' }, 'server');
     expect(text).toContain('a \\| b \\<img\\> \\`c\\` \\# d');
   });
 });

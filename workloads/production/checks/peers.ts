@@ -2,9 +2,11 @@
  * Judges how servers dial each other. The caller's log gives only the addresses of a connection. The log of the server at the other
  * end says what arrived there.
  */
+
 import { LogMessage } from '../../../src/base/log-message.ts';
 import type { Checker } from '../../../src/checker/checker.ts';
 import { Findings } from '../../../src/checker/report.ts';
+import { inClauses } from '../../../src/checker/wording.ts';
 import type { Goal } from '../../../src/harness/interfaces/result.ts';
 import type {
   Evidence,
@@ -62,10 +64,11 @@ export const productionPeers: Checker<Evidence> = {
       findings.looked++;
       for (const [name, due] of Object.entries(dueProtection(caller))) {
         if (seen.fields[name] === due) continue;
-        const message =
-          `server ${caller.node} dialled the ${port} port of server ${seen.node} with ${name}=${seen.fields[name]}, ` +
-          `and its zoo.cfg demands ${name}=${due}`;
-        findings.add({ kind: 'wrong-protection', message, entries: [] });
+        const wording = inClauses(
+          `server ${caller.node} dialled the ${port} port of server ${seen.node} with ${name}=${seen.fields[name]}`,
+          `, and its zoo.cfg demands ${name}=${due}`,
+        );
+        findings.add({ kind: 'wrong-protection', ...wording, entries: [] });
       }
     }
     return findings.looked === 0

@@ -15,6 +15,7 @@ import { checkSafely } from '../../../src/checker/compose.ts';
 import type { Operation } from '../../../src/checker/history.ts';
 import { clientOf, Findings, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { inClauses } from '../../../src/checker/wording.ts';
 import { type RecoveryPhase, recoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
 import type { Session } from '../../../src/systems/zookeeper/contract/journal/call.ts';
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
@@ -137,9 +138,11 @@ function addNotGranted(
   const what = name === 'lock' ? 'the lock was free' : 'there was no leader';
   findings.add({
     kind: 'free-lock-not-granted',
-    message:
-      `${what} from ${formatTime(from)} to ${formatTime(until)}, and ${clients.join(', ')} waited ` +
-      `in vain, though every server had served without a fault since ${formatTime(phase.from)}`,
+    ...inClauses(
+      `${what} from ${formatTime(from)} to ${formatTime(until)}`,
+      `, and ${clients.join(', ')} waited in vain`,
+      `, though every server had served without a fault since ${formatTime(phase.from)}`,
+    ),
     entries: ungranted.map(({ invoke }) => invoke.index).slice(0, 20),
     time: from,
   });

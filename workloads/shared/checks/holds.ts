@@ -16,6 +16,7 @@ import { formatHex } from '../../../src/base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
 import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { inClauses } from '../../../src/checker/wording.ts';
 import { factsOf } from '../../../src/harness/facts/facts.ts';
 import type { FactSource } from '../../../src/harness/facts/faults.ts';
 import type { Timeline } from '../../../src/harness/facts/timeline.ts';
@@ -179,7 +180,7 @@ function addPair(findings: Findings, one: Grant, other: Grant, kind: string, why
   const where = node === undefined ? '' : ` while connected to server ${node}`;
   findings.add({
     kind,
-    message: `${describe(other)} at ${formatTime(time)}${where}, ${why}`,
+    ...inClauses(`${describe(other)} at ${formatTime(time)}${where}`, `, ${why}`),
     entries: [one.entry.index, other.entry.index],
     time,
     zxid: formatHex(other.token),

@@ -28,6 +28,7 @@ export function linearizability(
 ): CheckResult {
   return checkModel(operations, model, {
     callOf: toCall,
+    nodeWord: 'server',
     factsOf: (path) => ({ path }),
     ...(budget === undefined ? {} : { budget }),
   });

@@ -13,6 +13,7 @@ import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
 import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { inClauses } from '../../../src/checker/wording.ts';
 import { CRASHED } from '../../../src/harness/run/client-runner.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 import { quietTerms } from '../../../src/systems/zookeeper/facts/quiet-terms.ts';
@@ -51,10 +52,10 @@ export function checkSessionExpiry(evidence: ServerEvidence): CheckResult {
     }
     findings.add({
       kind: 'session-outlived-its-client',
-      message:
-        `server ${judge.leader} did not let session ${session} of ${clientOf(entry)} expire by ` +
-        `${formatTime(dueNs)}: the client was gone at ${formatTime(time)}, the session's timeout is ` +
-        `${timeoutNs / 1e6} ms, and the server had led in quiet since ${formatTime(judge.from)}`,
+      ...inClauses(
+        `server ${judge.leader} did not let session ${session} of ${clientOf(entry)} expire by ${formatTime(dueNs)}`,
+        `: the client was gone at ${formatTime(time)}, the session's timeout is ${timeoutNs / 1e6} ms, and the server had led in quiet since ${formatTime(judge.from)}`,
+      ),
       entries: [entry.index],
       time: dueNs,
       nodes: [judge.leader],

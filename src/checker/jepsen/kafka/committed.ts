@@ -3,10 +3,12 @@
  * process itself has committed or seen, unless a commit of the lower offset may have come later. This holds for brokers
  * that keep the last commit and for those that keep the greatest one.
  */
+
 import { firstIndex } from '../../../base/search.ts';
 import type { Exact } from '../../history/numbers.ts';
 import type { Operation } from '../../history.ts';
 import type { Anomaly } from '../../verdict.ts';
+import { inClauses } from '../../wording.ts';
 import { anomaly, doneBy, endOf, isOk, isRefused, listOf } from '../elements.ts';
 import { offsetsIn } from './operations.ts';
 
@@ -42,8 +44,8 @@ export function* judgeCommitted(operations: readonly Operation[]): Generator<Ano
       if (isExplained) continue;
       const got = `${doneBy(operation, f)} returned ${offset ?? 'nothing'} for ${key}`;
       const since = `${doneBy(before.operation, before.operation.f)} had ${before.offset}`;
-      const message = `${got}, although ${since}, and no later commit explains it`;
-      yield anomaly('committed-offset-back', message, before.operation, operation);
+      const wording = inClauses(got, `, although ${since}`, ', and no later commit explains it');
+      yield anomaly('committed-offset-back', wording, before.operation, operation);
     }
   }
 }

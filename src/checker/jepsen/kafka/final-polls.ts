@@ -4,6 +4,7 @@ import { formatCount } from '../../../base/counted.ts';
 import type { Exact } from '../../history/numbers.ts';
 import type { Operation } from '../../history.ts';
 import type { Anomaly } from '../../verdict.ts';
+import { inClauses } from '../../wording.ts';
 import { anomaly, doneBy, endOf, isOk } from '../elements.ts';
 import { replicaOf } from '../final-reads.ts';
 import type { Log, LostRecord } from './log.ts';
@@ -35,16 +36,19 @@ export function* judgeFinalPolls(
     lost.sort((a, b) => a.entry.source.invoke.index - b.entry.source.invoke.index);
     if (lost[0] === undefined) continue;
     const { key, entry, reading } = lost[0];
-    const message =
-      `${formatCount(lost.length)} of ${formatCount(due.length)} records lost on ${replica}: ${doneBy(reading.last, 'the final poll')} did not ` +
-      `return ${entry.name} of ${key}, which ${doneBy(entry.knownBy, entry.knownBy.f)} had at offset ${entry.offset}`;
-    const found = anomaly('record-missing-at-end', message, entry.knownBy, reading.last);
+    const count = `${formatCount(lost.length)} of ${formatCount(due.length)} records lost on ${replica}`;
+    const evidence =
+      `${doneBy(reading.last, 'the final poll')} did not return ${entry.name} of ${key}, ` +
+      `which ${doneBy(entry.knownBy, entry.knownBy.f)} had at offset ${entry.offset}`;
+    const wording = inClauses(count, `: ${evidence}`);
+    const found = anomaly('record-missing-at-end', wording, entry.knownBy, reading.last);
+    const example = `on ${replica}, ${evidence}`;
     const records = lost.flatMap((one) =>
       one.entry.sender === undefined
         ? []
         : [{ key: one.key, name: one.entry.name, send: one.entry.sender }],
     );
-    yield { anomaly: { ...found, causeTime: entry.source.invoke.time }, records };
+    yield { anomaly: { ...found, example, causeTime: entry.source.invoke.time }, records };
   }
 }
 

@@ -1,8 +1,10 @@
 /** What all clients together know about the log of one key, and the ways in which it can contradict itself. */
+
 import { firstIndex } from '../../../base/search.ts';
 import { compareNumbers, type Exact } from '../../history/numbers.ts';
 import type { Operation } from '../../history.ts';
 import type { Anomaly } from '../../verdict.ts';
+import { inClauses } from '../../wording.ts';
 import { anomaly, doneBy, duplicate, endOf, isOk, isRefused } from '../elements.ts';
 import type { LogRecord, PolledRecord } from './operations.ts';
 
@@ -167,8 +169,8 @@ export class Log {
         if (failed === undefined) {
           yield anomaly('unwritten-read', `${got}, which was never sent`, polled);
         } else {
-          const message = `${got}, but ${doneBy(failed, 'its send')} failed`;
-          yield anomaly('aborted-read', message, failed, polled);
+          const wording = inClauses(got, `, but ${doneBy(failed, 'its send')} failed`);
+          yield anomaly('aborted-read', wording, failed, polled);
         }
       } else if (first !== undefined && last !== undefined && hasTooManyOffsets(value)) {
         const places = `${this.#at(first)}, and ${this.#at(last)}`;
@@ -210,9 +212,9 @@ export class Log {
       if (hasTooManyOffsets(this.#valueOf(name))) continue;
       const sent = `${doneBy(source, `send ${name}`)} got offset ${offset} of ${this.#key}${committedText(source)}`;
       const seen = `${doneBy(later.polled, 'poll')} returned offset ${later.offset}`;
-      const message = `${sent}, and no poll returned it, although ${seen}`;
+      const wording = inClauses(sent, ', and no poll returned it', `, although ${seen}`);
       yield {
-        anomaly: anomaly('lost-write', message, source, later.polled),
+        anomaly: anomaly('lost-write', wording, source, later.polled),
         record: { key: this.#key, name, send: source },
         isCertain: skips > 0 || !hasUnansweredPolls,
       };
@@ -263,8 +265,8 @@ export class Log {
     const { offset } = known;
     if (this.#conflicts.has(offset)) return;
     const both = `${this.#at(known)}, and ${this.#at({ offset, name, source })}`;
-    const message = `offset ${offset} of ${this.#key} has two records: ${both}`;
-    this.#conflicts.set(offset, anomaly('inconsistent-offset', message, known.source, source));
+    const wording = inClauses(`offset ${offset} of ${this.#key} has two records`, `: ${both}`);
+    this.#conflicts.set(offset, anomaly('inconsistent-offset', wording, known.source, source));
   }
 
   /** `send by client 1 at 0.300 s has 7 at offset 2` */

@@ -3,6 +3,7 @@
 import { addNumbers, type Exact } from '../../history/numbers.ts';
 import type { Operation } from '../../history.ts';
 import type { Anomaly } from '../../verdict.ts';
+import { inClauses } from '../../wording.ts';
 import { anomaly, doneBy, isOk } from '../elements.ts';
 import type { Log } from './log.ts';
 import type { LogOperation, PolledRecord } from './operations.ts';
@@ -36,10 +37,10 @@ export function* judgeSends(
       const since = isInternal
         ? 'the same transaction'
         : doneBy(before.operation, 'an earlier send');
-      const message = `${got}, although ${since} had got offset ${before.offset}`;
+      const wording = inClauses(got, `, although ${since} had got offset ${before.offset}`);
       yield anomaly(
         nameOfKind('nonmonotonic-send', isInternal),
-        message,
+        wording,
         before.operation,
         operation,
       );
@@ -109,13 +110,16 @@ export class Consumers {
     if (!isBack && skipped?.polled === undefined) return undefined;
     const isInternal = before.operation === operation;
     const operations = [before.operation, operation].filter((one) => one !== undefined);
-    const got = `${doneBy(operation, 'poll')} returned offset ${offset} of ${key}${sinceText(before, isInternal)}`;
+    const got = [
+      `${doneBy(operation, 'poll')} returned offset ${offset} of ${key}`,
+      sinceText(before, isInternal),
+    ];
     if (skipped?.polled === undefined) {
-      return anomaly(nameOfKind('nonmonotonic-poll', isInternal), got, ...operations);
+      return anomaly(nameOfKind('nonmonotonic-poll', isInternal), inClauses(...got), ...operations);
     }
     const other = `${doneBy(skipped.polled, 'poll')} returned offset ${skipped.offset} between them`;
     const kind = nameOfKind('skipped-record', isInternal);
-    return anomaly(kind, `${got}; ${other}`, ...operations, skipped.polled);
+    return anomaly(kind, inClauses(...got, `; ${other}`), ...operations, skipped.polled);
   }
 }
 

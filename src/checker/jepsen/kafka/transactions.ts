@@ -1,7 +1,9 @@
 /** The sends of a transaction commit together, and no consumer gets them before that. */
+
 import type { Operation } from '../../history.ts';
 import { Edges } from '../../transactions/edges.ts';
 import type { Anomaly } from '../../verdict.ts';
+import { inClauses } from '../../wording.ts';
 import { anomaly, doneBy } from '../elements.ts';
 import type { Log } from './log.ts';
 import type { LogOperation, PolledRecord } from './operations.ts';
@@ -36,8 +38,11 @@ export function* judgeIsolation(
     const record = polls.flatMap(({ records }) => records).find((one) => senderOf(one) === sender);
     return `${polledText(operation, record as PolledRecord)}, which ${doneBy(sender, sender.f)} sent`;
   });
-  const message = `transactions polled each other's sends (G1c): ${steps.join('; ')}`;
-  yield anomaly('cyclic-read', message, ...members.map(({ operation }) => operation));
+  const wording = inClauses(
+    `transactions polled each other's sends (G1c)`,
+    `: ${steps.join('; ')}`,
+  );
+  yield anomaly('cyclic-read', wording, ...members.map(({ operation }) => operation));
 }
 
 const polledText = (operation: Operation, { name, key }: PolledRecord): string =>

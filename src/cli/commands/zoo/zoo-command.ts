@@ -4,7 +4,6 @@ import { indented } from '../../../base/plain-text.ts';
 import { commandLine } from '../../../build/installation.ts';
 import { ExitCode } from '../../../harness/interfaces/result.ts';
 import type { WorldName } from '../../../harness/interfaces/world.ts';
-import { withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { requireWorld } from '../../../harness/world/shared/platform.ts';
@@ -92,7 +91,7 @@ export async function zooCommand(
 
 function catchLine(id: string, { isCaught, run, text }: Catch): string {
   return isCaught && run !== undefined
-    ? `${FOUND}  ${id}: ${indented(withoutPlantedBugs(run.result, [id]))}`
+    ? `${FOUND}  ${id}: ${indented(run.result.bareSentence ?? run.result.sentence)}`
     : `${MISSED}  ${id}: ${text}`;
 }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { counted, formatCount } from '../../../base/counted.ts';
 import { indented } from '../../../base/plain-text.ts';
 import { type FailureGroup, faultsOfGroup } from '../../../harness/judge/failure-groups.ts';
-import { namingPlantedBugs, withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
+import { namingPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
 import { type Summary, verdictWords } from '../../../jobs/summary/summary.ts';
 
 export const FOUND = '✓ FOUND';
@@ -40,12 +40,12 @@ export function summaryText(summary: Summary, style: SummaryStyle = {}): string 
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines])).join('\n');
 }
 
-type Judged = Pick<Summary, 'verdict' | 'sentence' | 'plantedBugs' | 'failures'>;
+type Judged = Pick<Summary, 'verdict' | 'sentence' | 'bareSentence' | 'plantedBugs' | 'failures'>;
 
 /** With planted bugs a violation means that they were found, and a pass that they were missed. */
 export function headingOf(judged: Judged, runs?: number): string[] {
   const { verdict, plantedBugs = [], failures = [] } = judged;
-  const bare = withoutPlantedBugs(judged, plantedBugs);
+  const bare = judged.bareSentence ?? judged.sentence;
   if (verdict === 'pass' && plantedBugs.length > 0)
     return [`${MISSED}  ${indented(namingPlantedBugs({ verdict, sentence: bare }, plantedBugs))}`];
   const isFound = verdict === 'violation' && plantedBugs.length > 0;
@@ -66,10 +66,13 @@ export function headingOf(judged: Judged, runs?: number): string[] {
 }
 
 function groupLines(group: FailureGroup, bugs: readonly string[], hasNeeds: boolean): string[] {
-  const { verdict, count, command } = group;
+  const { verdict, property, statement, count, command } = group;
+  // The heading has named the bugs that were found.
+  const isFound = bugs.length > 0 && statement !== undefined;
+  const sentence = isFound ? `${property}: ${statement}` : group.sentence;
   const [mark] = verdictWords[verdict];
   return [
-    `${mark} ${counted(count, 'run')}  ${indented(withoutPlantedBugs(group, bugs))}`,
+    `${mark} ${counted(count, 'run')}  ${indented(sentence)}`,
     `  ${command}`,
     ...[group.detail ?? [], hasNeeds ? faultsOfGroup(group) : []]
       .flat()

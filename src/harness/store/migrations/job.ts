@@ -6,10 +6,14 @@ import { withBugsAtEnd } from './result.ts';
 export interface AnyJob {
   readonly reasons: readonly string[];
   readonly remarks?: readonly string[];
-  readonly failures?: readonly Pick<RunResult, 'verdict' | 'sentence'>[] | undefined;
+  readonly failures?: readonly Group[] | undefined;
   readonly job?: { readonly searches?: Searches | undefined } | undefined;
 }
 
+type Group = Pick<RunResult, 'verdict' | 'sentence'> & {
+  readonly property?: string;
+  readonly statement?: string;
+};
 type Searches = Claim & { readonly unreached?: readonly string[] };
 
 /** A job without `remarks` did not separate them from the reasons of its runs. */
@@ -20,9 +24,18 @@ export function upgradeJob<Job extends AnyJob>(
   return {
     ...stored,
     remarks,
-    ...(failures && { failures: failures.map(withBugsAtEnd) }),
+    ...(failures && { failures: failures.map(withBugsAtEnd).map(withStatement) }),
     ...(job?.searches && { job: { ...job, searches: upgradeSearches(job.searches) } }),
   };
+}
+
+/** Before 0.5.0 a group of violations had only its whole sentence, with the property and the planted bugs. */
+function withStatement(group: Group): Group {
+  const { verdict, property, sentence } = group;
+  if (verdict !== 'violation' || property === undefined) return group;
+  const head = `${property}: `;
+  const rest = sentence.startsWith(head) ? sentence.slice(head.length) : sentence;
+  return { statement: rest.replace(/ \(with the planted bugs? [^()]+\)$/, ''), ...group };
 }
 
 /** The searches of 0.2.0 listed the pairs of an event and a role that got no fault. */

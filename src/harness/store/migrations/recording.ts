@@ -1,6 +1,7 @@
 /** Upgrades `recording.json`. A system upgrades its own events and sessions: see `SystemTraits.upgrade`. */
+import type { ServerExit } from '../../interfaces/world.ts';
 import type { LogRecord } from '../../output/log-record.ts';
-import type { Recording } from '../../recording/recording.ts';
+import type { Recording, Unavailability } from '../../recording/recording.ts';
 import { type Film, fromFilm, fromProgramFilm, type ProgramFilm } from './films.ts';
 
 /** The properties that a recording up to 0.1.0 has in another form. */
@@ -11,7 +12,9 @@ export interface OlderFields {
   readonly programFilm?: ProgramFilm;
 }
 
-type Stored = OlderFields & Pick<Recording, 'faults' | 'events' | 'messageTrace'>;
+type Stored = OlderFields &
+  Pick<Recording, 'faults' | 'events' | 'messageTrace'> &
+  Partial<Pick<Recording, 'exits' | 'unavailable'>>;
 type Upgraded<Given> = Omit<Given, keyof OlderFields> &
   Pick<Recording, 'isSimulated' | 'logRecords' | 'messageTrace'>;
 
@@ -24,8 +27,22 @@ export function upgradeRecording<Given extends Stored>(
     ...rest,
     isSimulated: isSimulated ?? hasDurableStates(stored),
     ...(logRecords && { logRecords: logRecords.map((one) => ({ level: 'unknown', ...one })) }),
+    ...(stored.exits && { exits: stored.exits.map(withLastWords) }),
+    ...(stored.unavailable && { unavailable: stored.unavailable.map(withClauses) }),
     messageTrace: traceOf(stored, nodes),
   };
+}
+
+/** Before 0.5.0 such a message had no clauses. What the nodes had answered followed its first colon. */
+function withClauses(item: Unavailability): Unavailability {
+  const at = item.message.indexOf(': ');
+  return at < 0 ? item : { clauses: [item.message.slice(0, at), item.message.slice(at)], ...item };
+}
+
+/** Before 0.5.0 an exit had only its whole reason. */
+function withLastWords(exit: ServerExit): ServerExit {
+  const [, ending, lastWords] = /^([^;\n]*); last words: (.*)$/s.exec(exit.reason) ?? [];
+  return ending === undefined || lastWords === undefined ? exit : { ending, lastWords, ...exit };
 }
 
 /**

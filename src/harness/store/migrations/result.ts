@@ -1,5 +1,8 @@
 /** Upgrades `result.json`, of a run or of any other command. Its shape may not have been checked yet. */
+
 import { withProperties } from '../../../checker/properties.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import type { ResultKind, RunResult, StoredResult } from '../../interfaces/result.ts';
 import { isObject } from '../../support/stored-format.ts';
 
@@ -20,7 +23,13 @@ function kindOf(stored: object): ResultKind {
 /** The part of the upgrade that also applies to the results in the lines of a shard, which never have a version. */
 export function upgradeTexts(stored: RunResult): RunResult {
   const result = withBugsAtEnd(stored);
-  return mapList(result, 'checks', (check) => mapList(check, 'anomalies', withoutLabel));
+  const detail = Array.isArray(result.reasons) ? result.reasons[1] : undefined;
+  const upgradeAnomaly = (anomaly: unknown): unknown => {
+    if (!isObject(anomaly) || typeof anomaly.message !== 'string') return anomaly;
+    const message = withoutLabel(anomaly.message);
+    return { ...clausesBefore(detail, message), ...exampleIn(message), ...anomaly, message };
+  };
+  return mapList(result, 'checks', (check) => mapList(check, 'anomalies', upgradeAnomaly));
 }
 
 /** Up to 0.1.0 a check did not say what it tests. Only its system knows that: `properties` is by the name of the checker. */
@@ -44,9 +53,23 @@ export function withBugsAtEnd<Judged extends Pick<RunResult, 'verdict' | 'senten
 }
 
 /** Up to 0.1.0 some messages began with this label, even if they were about one server. The property now replaces it. */
-function withoutLabel(anomaly: unknown): unknown {
-  if (!isObject(anomaly) || typeof anomaly.message !== 'string') return anomaly;
-  return { ...anomaly, message: anomaly.message.replace(/^split brain: /, '') };
+function withoutLabel(message: string): string {
+  return message.replace(/^split brain: /, '');
+}
+
+/** Before 0.5.0 an anomaly had no clauses. If the headline of its run left out the end of its message, that end is the second reason. */
+function clausesBefore(detail: unknown, message: string): Partial<Anomaly> {
+  if (typeof detail !== 'string' || detail === '' || !message.endsWith(detail)) return {};
+  const statement = message.slice(0, -detail.length).replace(/[:;.,]?\s$/, '');
+  return statement === '' ? {} : inClauses(statement, message.slice(statement.length));
+}
+
+/** Before 0.5.0 a message that counted lost writes had no separate example. */
+function exampleIn(message: string): Partial<Anomaly> {
+  const match = /^[\d,]+ of [\d,]+ \w+ lost(?: (on .+?))?[;:] (.*)$/s.exec(message);
+  if (match === null) return {};
+  const [, where, example = ''] = match;
+  return { example: where === undefined ? example : `${where}, ${example}` };
 }
 
 /** Returns the value unchanged if it has no such list. */

@@ -21,7 +21,7 @@ import type {
 } from '../../interfaces/world.ts';
 import { CLIENTS } from '../../interfaces/world.ts';
 import { type MessageRecorder, TEST_ENDPOINT } from '../../messages/message-trace.ts';
-import { lastWordOf } from '../../output/last-words.ts';
+import { exitReason } from '../../output/last-words.ts';
 import { TimedOutput } from '../../output/timed-output.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { ListingWorld } from '../shared/listing-world.ts';
@@ -372,15 +372,8 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       onExit: (exit) => {
         const output = this.logs(node).slice(-30);
         // The reason of a crash is its error already.
-        const words =
-          exit.isCrash || output.length === 0 ? '' : `; last words: ${lastWordOf(output)}`;
-        this.#exits.push({
-          node,
-          time: this.nowNs(),
-          ...exit,
-          reason: exit.reason + words,
-          output,
-        });
+        const why = exit.isCrash || output.length === 0 ? {} : exitReason(exit.reason, output);
+        this.#exits.push({ node, time: this.nowNs(), ...exit, ...why, output });
       },
     });
   }

@@ -6,7 +6,7 @@ import { appendFileSync } from 'node:fs';
 import { shortened, withoutColours } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
-import { lastWordOf } from '../../output/last-words.ts';
+import { exitReason, processEnding } from '../../output/last-words.ts';
 import { isDiskFull, MAKE_SPACE } from '../../support/temporary-folder.ts';
 
 const KEPT_LINES = 200;
@@ -19,7 +19,6 @@ const STACK_FRAME = /^\s+at |^\t\S+\.(go|s):\d+|^[\w./*()-]+\((0x[\da-f]+\b|[{}?
 const ERROR_LINES = 4;
 const ERROR_LINE =
   /\b(ERROR|FATAL|PANIC|FTL|ERR)\b|^\w*(Error|error|panic|fatal):|[["=](error|fatal|panic)\b/;
-const ENDED = 'the process ended: ';
 /** Broken invariant; anything that Node itself ends for. */
 const CRASH_EXIT_CODE = 70;
 const UNEXPECTED_EXIT_CODE = 1;
@@ -39,6 +38,7 @@ export class ServerLog {
 
   /** The last errors that later lines have displaced, such as the notes of a shutdown. */
   #earlierErrors: string[] = [];
+  #warningsSinceExit = 0;
 
   constructor(path: string) {
     this.path = path;
@@ -66,25 +66,26 @@ export class ServerLog {
 
   remember(line: string): void {
     this.warnings.push(line);
+    this.#warningsSinceExit++;
     if (this.warnings.length > KEPT_LINES) this.warnings.shift();
   }
 
   /** Describes an exit that the harness did not request. `signal` is set if a signal ended the process. */
   describeExit(sid: number, code: number, signal: string | undefined): Omit<ServerExit, 'time'> {
-    const how = signal === undefined ? `exit code ${code}` : `signal ${signal}`;
-    const reason = `${how}; last words: ${lastWordOf(this.#lastWarnings())}`;
+    const ending = processEnding(code, signal);
+    const why = exitReason(ending, this.#lastWarnings());
     const isCrash =
       signal !== undefined || code === CRASH_EXIT_CODE || code === UNEXPECTED_EXIT_CODE;
-    this.remember(`${ENDED}${how}`);
+    this.remember(`the process ended: ${ending}`);
+    this.#warningsSinceExit = 0;
     const errors = this.#earlierErrors.splice(0);
     const output = [...errors, ...(errors.length > 0 ? ['…'] : []), ...this.#lastLines];
-    return { node: sid, code, reason, isCrash, output };
+    return { node: sid, code, ...why, isCrash, output };
   }
 
   /** The last warnings since the last exit that the harness did not request. */
   #lastWarnings(): string[] {
-    const end = this.warnings.findLastIndex((line) => line.startsWith(ENDED));
-    const own = this.warnings.slice(end + 1);
+    const own = this.warnings.slice(Math.max(0, this.warnings.length - this.#warningsSinceExit));
     return own
       .filter((line) => line.trim() !== '' && !STACK_FRAME.test(line) && !FIELD.test(line))
       .slice(-LAST_LINES);

@@ -2,11 +2,21 @@
  * Reads transactions back from the log, for a learner that is behind those in memory. So it need not get a snapshot.
  * Upstream: ZKDatabase.getProposalsFromTxnLog.
  */
+
 import { counterOf, type Zxid } from '../../../base/zxid.ts';
+import type { LogEndReason } from '../../../wire/storage.ts';
 import type { CommittedTxn } from './committed-log.ts';
 import { type Directories, readCatalog } from './directory.ts';
 import { type Sequence, sizeOf } from './disk.ts';
 import { isSuccessor, walkLog } from './replay.ts';
+
+const DAMAGED_ENDS: readonly LogEndReason[] = [
+  'bad-length',
+  'bad-marker',
+  'bad-checksum',
+  'bad-record',
+  'bad-header',
+];
 
 /**
  * Returns the transactions from the last one at or before `zxid` on, without a gap. Returns none if the log does not reach back so far,
@@ -45,7 +55,7 @@ export function* readHistory(
       found.push({ zxid: entry.zxid, bytes: entry.payload });
       return !hasGap && sizeBytes <= limitBytes;
     });
-    hasGap ||= file !== logs.at(-1) && end.reason.startsWith('bad-');
+    hasGap ||= file !== logs.at(-1) && DAMAGED_ENDS.includes(end.reason);
     if (hasGap || sizeBytes > limitBytes) return [];
   }
   return (found.at(-1)?.zxid ?? lastFlushed) < lastFlushed ? [] : found;

@@ -7,6 +7,7 @@ import { listOf } from '../../../checker/jepsen/elements.ts';
 import { answeredFinalReads, isMarkedFinal } from '../../../checker/jepsen/final-reads.ts';
 import { Findings, formatTime } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { judging } from './operations.ts';
 
 const SHOWN_MAX = 5;
@@ -40,10 +41,11 @@ function loss(add: string, read: Operation, missing: readonly Operation[], all: 
     others.length === 0 ? '' : `; ${others.length} more are missing: ${names.join(', ')}`;
   return {
     kind: 'element-missing-at-end',
-    message:
-      `${reader} does not have ${shownValue(first.invoke.value)} in its last read, at ` +
-      `${formatTime(readAt ?? 0)}, though ${source} had answered ${add} at ${formatTime(addedAt ?? 0)}${more}` +
-      ` (${formatCount(missing.length)} of ${formatCount(all)} elements)`,
+    ...inClauses(
+      `${reader} does not have ${shownValue(first.invoke.value)} in its last read, at ${formatTime(readAt ?? 0)}`,
+      `, though ${source} had answered ${add} at ${formatTime(addedAt ?? 0)}`,
+      `${more} (${formatCount(missing.length)} of ${formatCount(all)} elements)`,
+    ),
     entries: [first, read].flatMap(({ invoke, completion }) => [
       invoke.index,
       completion?.index ?? invoke.index,

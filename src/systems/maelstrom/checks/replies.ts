@@ -2,6 +2,7 @@
 
 import type { Checker } from '../../../checker/checker.ts';
 import { Findings, formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import type { Evidence } from '../../../harness/interfaces/evidence.ts';
 import type { Body } from '../node/message.ts';
 import { excerpt, isClientName } from '../protocol/parse-message.ts';
@@ -32,9 +33,11 @@ export const replies: Checker<Evidence> = {
       const asked = sent === undefined ? 'a request' : `${sent.body.type} ${sent.body.msg_id}`;
       findings.add({
         kind: 'malformed-reply',
-        message:
-          `${from} answered ${asked} of ${to} at ${formatTime(time)} with a wrong reply: ` +
-          `${problem}. It sent ${excerpt(body)}`,
+        ...inClauses(
+          `${from} answered ${asked} of ${to} at ${formatTime(time)} with a wrong reply`,
+          `: ${problem}`,
+          `. It sent ${excerpt(body)}`,
+        ),
         entries: [],
         time,
       });

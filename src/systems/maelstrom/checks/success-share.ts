@@ -1,6 +1,8 @@
 /** `--availability`: so many of all requests must succeed. */
+
 import { formatCount } from '../../../base/counted.ts';
 import { Findings } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { judging } from './operations.ts';
 
 /** `share`: from 0 to 1. */
@@ -14,9 +16,10 @@ export const successShare = (share: number) =>
     if (first !== undefined && succeeded < share * operations.length) {
       findings.add({
         kind: 'too-few-succeeded',
-        message:
-          `${formatCount(succeeded)} of ${formatCount(operations.length)} requests succeeded, and not the share of ${share}; the first that ` +
-          `did not was ${first.f}, with the error ${first.completion?.error ?? 'timeout'}`,
+        ...inClauses(
+          `${formatCount(succeeded)} of ${formatCount(operations.length)} requests succeeded, and not the share of ${share}`,
+          `; the first that did not was ${first.f}, with the error ${first.completion?.error ?? 'timeout'}`,
+        ),
         entries: failed.slice(0, 20).map(({ invoke }) => invoke.index),
         time: first.invoke.time,
       });

@@ -5,6 +5,7 @@ import type { TransactionOptions } from '../../../checker/transactions/check.ts'
 import { type IsolationLevel, isolationLevels } from '../../../checker/transactions/levels.ts';
 import { transactionCheck } from '../../../checker/transactions/transaction-check.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import { clausesOf, inClauses } from '../../../checker/wording.ts';
 import { judging } from '../checks/operations.ts';
 import type { TestParams } from '../params.ts';
 import type { Definition } from './definition.ts';
@@ -46,9 +47,10 @@ function drawer(write: string, prng: Prng, params: TestParams): () => readonly M
 /** The first sentence alone does not say which transactions are meant. */
 const toldWhole = (result: CheckResult): CheckResult => ({
   ...result,
-  anomalies: result.anomalies.map(({ message, story = [], ...rest }) => {
-    return { ...rest, message: `${message}: ${story.join('; ')}` };
-  }),
+  anomalies: result.anomalies.map(({ story = [], ...anomaly }) => ({
+    ...anomaly,
+    ...inClauses(...clausesOf(anomaly), `: ${story.join('; ')}`),
+  })),
 });
 
 function transactions(

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { exactText } from '../../../base/exact-text.ts';
 import { withoutColours } from '../../../base/plain-text.ts';
 import type { ServerFiles } from '../../../harness/interfaces/world.ts';
-import { lastWordOf } from '../../../harness/output/last-words.ts';
+import { exitReason, processEnding } from '../../../harness/output/last-words.ts';
 import { inheritedVariables } from '../../../harness/support/node-variables.ts';
 import {
   bringTo,
@@ -103,9 +103,8 @@ export class NodeProcess implements NodeHost {
     this.#options.watchdog.remove(-(child.pid as number));
     if (this.#child === child) this.#child = undefined;
     if (this.#killed.has(child)) return;
-    const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
-    const reason = `${how}; last words: ${lastWordOf(this.lastWords)}`;
-    this.#options.reports.ended({ code: code ?? -1, reason, isCrash: code !== 0 });
+    const why = exitReason(processEnding(code, signal), this.lastWords);
+    this.#options.reports.ended({ code: code ?? -1, ...why, isCrash: code !== 0 });
   }
 
   deliver(message: Message): void {

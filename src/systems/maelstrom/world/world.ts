@@ -51,7 +51,7 @@ export interface NodeReports {
   sent(message: Message): void;
   /** It wrote something that is not a message. */
   broke(problem: string): void;
-  ended(exit: Pick<ServerExit, 'code' | 'reason' | 'isCrash'>): void;
+  ended(exit: Omit<ServerExit, 'node' | 'time'>): void;
 }
 
 export interface MaelstromOptions {
@@ -211,7 +211,7 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     this.#broken ??= problem;
   }
 
-  #ended(number: number, exit: Pick<ServerExit, 'code' | 'reason' | 'isCrash'>): void {
+  #ended(number: number, exit: Omit<ServerExit, 'node' | 'time'>): void {
     const node = this.#node(number);
     node.isReady = false;
     node.end = exit.reason;

@@ -7,6 +7,7 @@
 import { formatHex } from '../../../base/zxid.ts';
 import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { hexOf } from '../contract/hex.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
@@ -142,13 +143,17 @@ function judgeStep(
     findings.add({
       ...anomaly,
       kind: 'applied-out-of-order',
-      message: `${applied}, although it had already applied all up to ${formatHex(base)}`,
+      ...inClauses(applied, `, although it had already applied all up to ${formatHex(base)}`),
     });
   } else if (before !== undefined && before > base) {
     findings.add({
       ...anomaly,
       kind: 'applied-with-gap',
-      message: `${applied} directly after ${formatHex(base)}, and skipped ${formatHex(before)}, which another server applied`,
+      ...inClauses(
+        `${applied} directly after ${formatHex(base)}`,
+        `, and skipped ${formatHex(before)}`,
+        ', which another server applied',
+      ),
     });
   }
 }

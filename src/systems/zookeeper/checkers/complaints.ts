@@ -5,6 +5,7 @@
 
 import { property } from '../../../base/properties.ts';
 import { formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { defineChecker, OWN_SERVERS } from './define.ts';
 
@@ -28,7 +29,10 @@ export const complaints = defineChecker(
         findings.add({
           kind: 'protocol-broken',
           property: property('ZAB protocol broken'),
-          message: `server ${node} gave up its leader at ${formatTime(time)}, because a message did not fit: ${args.reason}`,
+          ...inClauses(
+            `server ${node} gave up its leader at ${formatTime(time)}, because a message did not fit`,
+            `: ${args.reason}`,
+          ),
           entries: [],
           time,
           nodes: [node],
@@ -50,8 +54,11 @@ export const complaints = defineChecker(
     for (const { process, f, value, time, index } of history) {
       if (process !== 'nemesis' || f !== 'complaint') continue;
       findings.looked++;
-      const message = `an operator got a wrong answer by ${formatTime(time)}: ${value}`;
-      findings.add({ kind: 'protocol-broken', message, entries: [index], time });
+      const wording = inClauses(
+        `an operator got a wrong answer by ${formatTime(time)}`,
+        `: ${value}`,
+      );
+      findings.add({ kind: 'protocol-broken', ...wording, entries: [index], time });
     }
   },
 );

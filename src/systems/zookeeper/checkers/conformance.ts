@@ -21,6 +21,7 @@ import type { Property } from '../../../base/properties.ts';
 import { isQuorum } from '../../../base/quorum-rule.ts';
 import { formatTime } from '../../../checker/report.ts';
 import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
+import { inClauses, withLabel } from '../../../checker/wording.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
@@ -163,11 +164,12 @@ function ofWires(seen: readonly TapEvent[], scope: EnsembleScope, evidence: Evid
   }
   const { event } = rejected;
   const text = describeWireRejection(rejected, scope);
-  const sentence = text.sentence + knownOnWire(rejected, evidence);
+  const { remark, ...known } = knownOnWire(rejected, evidence);
   return violation(
     common,
-    { ...text, sentence },
+    { ...text, clauses: [...text.clauses, remark] },
     {
+      ...known,
       kind: kindOf(rejected, 'message-not-explained'),
       property: propertyOf(rejected, event.from, event.message),
       nodes: [event.from],
@@ -231,13 +233,14 @@ function propertyOf(
 
 function violation(
   common: Common,
-  { chart, reasons, recent, sentence }: RejectionText,
-  about: Pick<Anomaly, 'kind' | 'property' | 'nodes' | 'zxid' | 'time'>,
+  { chart, reasons, recent, clauses }: RejectionText,
+  about: Pick<Anomaly, 'kind' | 'property' | 'nodes' | 'zxid' | 'time' | 'knownBugs'>,
 ): CheckResult {
   const story = [...reasons, '', ...recent, '', ...chart.split('\n')];
-  const message = about.time === undefined ? sentence : `at ${formatTime(about.time)} ${sentence}`;
-  const anomaly: Anomaly = { ...about, message, entries: [], story };
-  return { ...common, verdict: 'violation', summary: message, anomalies: [anomaly] };
+  const when = about.time === undefined ? '' : `at ${formatTime(about.time)} `;
+  const wording = withLabel(when, inClauses(...clauses));
+  const anomaly: Anomaly = { ...about, ...wording, entries: [], story };
+  return { ...common, verdict: 'violation', summary: anomaly.message, anomalies: [anomaly] };
 }
 
 const followedKinds: ReadonlySet<string> = new Set<Observation['message']>([

@@ -9,6 +9,7 @@ import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-ru
 import { formatHex } from '../../../base/zxid.ts';
 import { type Findings, formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { reportedCommits } from '../facts/commits.ts';
@@ -58,7 +59,10 @@ function judgeWrite(
     findings.add({
       ...anomalyOf(write, [other.node]),
       kind: 'acknowledged-write-replaced',
-      message: `${acknowledgement(write)}, but after the run server ${other.node} has another transaction under that zxid: ${what}`,
+      ...inClauses(
+        acknowledgement(write),
+        `, but after the run server ${other.node} has another transaction under that zxid: ${what}`,
+      ),
     });
     return;
   }
@@ -85,7 +89,7 @@ function judgeWrite(
       readable.filter((disk) => !holders.includes(disk)).map((disk) => disk.node),
     ),
     kind: 'acknowledged-write-lost',
-    message: `${acknowledgement(write)}, but it ${where}${remark}`,
+    ...inClauses(acknowledgement(write), `, but it ${where}${remark}`),
   });
 }
 
@@ -135,7 +139,7 @@ export const durabilityEvents = defineChecker<ServerEvidence>(
         findings.add({
           ...anomalyOf(write, nodes),
           kind,
-          message: `${acknowledgement(write)}, but it ${text}`,
+          ...inClauses(acknowledgement(write), `, but it ${text}`),
         });
       if (!committed.has(write.zxid))
         add('acknowledged-without-commit', [], 'was committed by no server');
@@ -155,9 +159,10 @@ export const durabilityEvents = defineChecker<ServerEvidence>(
         if (isQuorum(rule, acks)) continue;
         findings.add({
           kind: 'commit-without-quorum',
-          message:
-            `server ${node} committed zxid ${zxid}${time === undefined ? '' : ` at ${formatTime(time)}`} after ACKs of ${serversOf(quorums.votersAmong(acks))} only, ` +
-            `which is not a quorum of ${describeRule(rule)}`,
+          ...inClauses(
+            `server ${node} committed zxid ${zxid}${time === undefined ? '' : ` at ${formatTime(time)}`} after ACKs of ${serversOf(quorums.votersAmong(acks))} only`,
+            `, which is not a quorum of ${describeRule(rule)}`,
+          ),
           entries: [],
           nodes: [node],
           zxid,

@@ -2,6 +2,7 @@
 
 import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import { formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { DurableState } from '../facts/durable-state.ts';
@@ -30,9 +31,11 @@ export const durableReports = defineChecker<ServerEvidence>(
         if (missing === undefined) continue;
         findings.add({
           kind: 'reported-before-durable',
-          message:
-            `server ${node} ${missing.did} at ${formatTime(time)}, before ${missing.reported} was on its disk: a loss of ` +
-            `power would have left ${missing.left}`,
+          ...inClauses(
+            `server ${node} ${missing.did} at ${formatTime(time)}`,
+            `, before ${missing.reported} was on its disk`,
+            `: a loss of power would have left ${missing.left}`,
+          ),
           entries: [],
           time,
           nodes: [node],

@@ -5,6 +5,7 @@
 
 import { formatHex } from '../../../base/zxid.ts';
 import { formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { storedTxns } from '../facts/commits.ts';
 import { sessionsOf } from '../facts/sessions.ts';
@@ -33,9 +34,10 @@ export const endedSessions = defineChecker(
       if (zxid <= Number(end)) continue;
       findings.add({
         kind: 'served-after-end',
-        message:
-          `server ${node ?? '?'} still answered session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} (zxid ${formatHex(BigInt(zxid))}), ` +
-          `although the session had ended at zxid ${formatHex(end)}`,
+        ...inClauses(
+          `server ${node ?? '?'} still answered session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} (zxid ${formatHex(BigInt(zxid))})`,
+          `, although the session had ended at zxid ${formatHex(end)}`,
+        ),
         entries: [],
         time: endTime,
         ...(node === undefined ? {} : { nodes: [node] }),

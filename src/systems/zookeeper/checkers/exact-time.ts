@@ -6,6 +6,7 @@
 import { property } from '../../../base/properties.ts';
 import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { clausesOf, inClauses } from '../../../checker/wording.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import { overlaps, type Span } from '../../../harness/facts/spans.ts';
@@ -91,14 +92,20 @@ export const lonelyLeaders = defineChecker(
 /** It is a split brain if the others had a leader of their own meanwhile. */
 function lonelyLeader(evidence: Evidence, node: number, span: Span): Anomaly {
   const { from, until } = span;
-  const message = `server ${node} went on leading until ${formatTime(until)}, although it was cut off from a quorum since ${formatTime(from)}`;
-  const anomaly = { kind: 'leader-without-quorum-stays', message, entries: [], time: until };
+  const wording = inClauses(
+    `server ${node} went on leading until ${formatTime(until)}`,
+    `, although it was cut off from a quorum since ${formatTime(from)}`,
+  );
+  const anomaly = { kind: 'leader-without-quorum-stays', ...wording, entries: [], time: until };
   const rival = termsOf(evidence).find((term) => term.node !== node && overlaps(term, span));
   if (rival === undefined) return { ...anomaly, nodes: [node] };
   return {
     ...anomaly,
     property: property('Split brain'),
-    message: `${message}, and server ${rival.node} led from ${formatTime(rival.from)} on`,
+    ...inClauses(
+      ...clausesOf(wording),
+      `, and server ${rival.node} led from ${formatTime(rival.from)} on`,
+    ),
     nodes: [node, rival.node],
   };
 }
@@ -131,9 +138,10 @@ export const keptConnections = defineChecker(
       const how = describeLoss(evidence, session, time);
       findings.add({
         kind: 'connection-lost-without-fault',
-        message:
-          `client ${client} lost its connection during ${f} at ${formatTime(time)}, although every fault had ended at ` +
-          `${formatTime(phase.from)}${how === undefined ? '' : `: ${how}`}`,
+        ...inClauses(
+          `client ${client} lost its connection during ${f} at ${formatTime(time)}`,
+          `, although every fault had ended at ${formatTime(phase.from)}${how === undefined ? '' : `: ${how}`}`,
+        ),
         entries: [index],
         time,
       });
@@ -155,7 +163,7 @@ function judgeSteadyRun(evidence: Evidence, findings: Findings): void {
         'it had stopped sending its requests, although the server had answered all, and its pings';
       findings.add({
         kind: 'requests-not-sent',
-        message: `${message}: ${why}`,
+        ...inClauses(message, `: ${why}`),
         entries: [index],
         time,
       });
@@ -168,12 +176,14 @@ function judgeSteadyRun(evidence: Evidence, findings: Findings): void {
   if (lost === undefined) return;
   const { time } = lost.end;
   const answers = callsOn(evidence, lost).filter(({ isAnswered }) => isAnswered);
-  const message =
-    `${clientText(lost.client)} lost its connection without a fault at ${formatTime(time)}, after ${answers.length} answers: ` +
-    describeLoss(evidence, lost.session.id, time);
+  const wording = inClauses(
+    `${clientText(lost.client)} lost its connection without a fault at ${formatTime(time)}, after ${answers.length} answers`,
+    `: ${describeLoss(evidence, lost.session.id, time)}`,
+  );
   const stall = stallBefore(evidence, time);
-  if (stall !== undefined) findings.leaveOpen(`${message}. The host may be the cause: ${stall}`);
-  else findings.add({ kind: 'connection-lost-without-fault', message, entries: [], time });
+  if (stall !== undefined)
+    findings.leaveOpen(`${wording.message}. The host may be the cause: ${stall}`);
+  else findings.add({ kind: 'connection-lost-without-fault', ...wording, entries: [], time });
 }
 
 function excuseOfLoss(

@@ -37,9 +37,11 @@ export const exceptions = defineChecker(
       findings.looked++;
       for (const frame of new Set(own.map((one) => one.frame))) {
         const { name } = own.find((one) => one.frame === frame) as ServerException;
+        const { remark, ...known } = knownByFrame(frame);
         findings.add({
           kind: 'exception',
-          message: `server ${node} threw a ${name} in ${frame}${knownByFrame(frame)}`,
+          message: `server ${node} threw a ${name} in ${frame}${remark}`,
+          ...known,
           entries: [],
           nodes: [node],
         });

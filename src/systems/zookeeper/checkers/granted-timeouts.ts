@@ -1,6 +1,7 @@
 /** A server grants the session timeout that a client asks for, unless it is shorter than 2 ticks or longer than 20. */
 
 import { formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { OWN_CLUSTER } from '../../../harness/facts/needs.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { sessionsOf } from '../facts/sessions.ts';
@@ -28,9 +29,11 @@ export const grantedTimeouts = defineChecker(
       if (timeoutMs === due) continue;
       findings.add({
         kind: 'wrong-timeout',
-        message:
-          `server ${node} granted ${clientText(client)} a session timeout of ${timeoutMs} ms at ${formatTime(time)}: the client ` +
-          `asked for ${askedMs} ms, and ${due} ms would be right`,
+        ...inClauses(
+          `server ${node} granted ${clientText(client)} a session timeout of ${timeoutMs} ms at ${formatTime(time)}`,
+          `: the client asked for ${askedMs} ms`,
+          `, and ${due} ms would be right`,
+        ),
         entries: [],
         time,
       });

@@ -4,6 +4,7 @@
  */
 
 import { formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import { defineChecker } from './define.ts';
@@ -35,7 +36,11 @@ export const idleServers = defineChecker(
       const counts = kept.map(([name, count]) => `${name} = ${count}`).join(', ');
       findings.add({
         kind: 'leak',
-        message: `server ${node} had no client and no work from ${formatTime(time)} on, but these counts did not return to 0: ${counts}`,
+        ...inClauses(
+          `server ${node} had no client and no work from ${formatTime(time)} on`,
+          ', but these counts did not return to 0',
+          `: ${counts}`,
+        ),
         entries: [],
         time,
         nodes: [node],

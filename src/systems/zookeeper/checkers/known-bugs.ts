@@ -6,39 +6,56 @@
 import type { Observation } from '../../../../spec/conform/observation.ts';
 import type { Refused } from '../../../../spec/conform/rejection.ts';
 import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
+import { clausesOf, inClauses } from '../../../checker/wording.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Evidence } from '../facts/evidence.ts';
 
+/** The field that an anomaly gets, and the remark that ends its message. The remark is empty if the bug is not known. */
+export interface Known extends Pick<Anomaly, 'knownBugs'> {
+  readonly remark: string;
+}
+
+const NOT_KNOWN: Known = { remark: '' };
+
+function known(issue: string, fixedIn?: string): Required<Known> {
+  const fix = fixedIn === undefined ? '' : `, fixed in ${fixedIn}`;
+  return { remark: ` (${issue}${fix})`, knownBugs: [issue] };
+}
+
 /** By the class and the method that throws. */
-const byFrame: Readonly<Record<string, string>> = {
-  'Learner.syncWithLeader': ' (ZOOKEEPER-4394, fixed in 3.9.3)',
-  'SendAckRequestProcessor.flush': ' (ZOOKEEPER-4409, fixed in 3.9.3)',
+const byFrame: Readonly<Record<string, Known>> = {
+  'Learner.syncWithLeader': known('ZOOKEEPER-4394', '3.9.3'),
+  'SendAckRequestProcessor.flush': known('ZOOKEEPER-4409', '3.9.3'),
 };
 /** It acknowledged a new leader before the transactions of its synchronization were on disk. */
-const LOST_BY_CRASH = ' (ZOOKEEPER-4646, fixed in 3.9.2)';
+const LOST_BY_CRASH = known('ZOOKEEPER-4646', '3.9.2');
 /** Its role ended while transactions waited for the disk, and it went on without them. */
-const LOST_BY_ROLE = ' (ZOOKEEPER-4712, fixed in 3.9.3)';
+const LOST_BY_ROLE = known('ZOOKEEPER-4712', '3.9.3');
 /** It took the acknowledgement of a proposal for that of NEWLEADER. */
-const EARLY_ACK = ' (ZOOKEEPER-4685)';
+const EARLY_ACK = known('ZOOKEEPER-4685');
 
 /** Clients see these two. Source of the versions: `test/conformance` and the release notes. */
-const EXISTS_WITHOUT_PERMISSION = ' (ZOOKEEPER-2590, fixed in 3.8.4)';
-const DISPLACED_WATCH = ' (ZOOKEEPER-4466, fixed in 3.9.0)';
+const EXISTS_WITHOUT_PERMISSION = known('ZOOKEEPER-2590', '3.8.4');
+const DISPLACED_WATCH = known('ZOOKEEPER-4466', '3.9.0');
 
 /** `result`: of the contract. It stays as it is if the run tested only our own servers. */
 export function namingKnownAnswers(result: CheckResult, evidence: Evidence): CheckResult {
   const [first] = result.anomalies;
   if (first === undefined || (evidence.plan.system ?? 'umpire') === 'umpire') return result;
   const mixed = watchedInSeveralWays(evidence);
-  const named = ({ kind, path, message }: Anomaly): string => {
-    if (kind === 'exists-without-permission') return message + EXISTS_WITHOUT_PERMISSION;
+  const knownAs = ({ kind, path }: Anomaly): Known => {
+    if (kind === 'exists-without-permission') return EXISTS_WITHOUT_PERMISSION;
     const isMixed = mixed.some((root) => `${path}/`.startsWith(`${root}/`));
-    return kind === 'watch-missed' && isMixed ? message + DISPLACED_WATCH : message;
+    return kind === 'watch-missed' && isMixed ? DISPLACED_WATCH : NOT_KNOWN;
+  };
+  const named = (anomaly: Anomaly): Anomaly => {
+    const { remark, ...fields } = knownAs(anomaly);
+    return { ...anomaly, ...fields, ...inClauses(...clausesOf(anomaly), remark) };
   };
   return {
     ...result,
-    summary: named(first) + result.summary.slice(first.message.length),
-    anomalies: result.anomalies.map((anomaly) => ({ ...anomaly, message: named(anomaly) })),
+    summary: named(first).message + result.summary.slice(first.message.length),
+    anomalies: result.anomalies.map(named),
   };
 }
 
@@ -57,22 +74,22 @@ function watchedInSeveralWays({ sessions = [] }: Evidence): readonly string[] {
   return [...paths];
 }
 
-/** The end of a sentence about an exception. */
-export function knownByFrame(frame: string): string {
-  return byFrame[frame] ?? '';
+/** The known bug that explains an exception. */
+export function knownByFrame(frame: string): Known {
+  return byFrame[frame] ?? NOT_KNOWN;
 }
 
-/** The end of a sentence about a message that the model does not explain. Empty unless one of Apache's servers sent it. */
+/** The known bug behind a message that the model does not explain, if one of Apache's servers sent it. */
 export function knownOnWire(
   { event, refusals: [first] }: Pick<Refused<Observation>, 'event' | 'refusals'>,
   evidence: Evidence,
-): string {
-  if (evidence.exceptions?.has(event.from) !== true) return '';
+): Known {
+  if (evidence.exceptions?.has(event.from) !== true) return NOT_KNOWN;
   if (first?.kind === 'lost-log') return knownLoss(event, evidence);
-  return first?.kind === 'unsendable' && event.message === 'UPTODATE' ? EARLY_ACK : '';
+  return first?.kind === 'unsendable' && event.message === 'UPTODATE' ? EARLY_ACK : NOT_KNOWN;
 }
 
-function knownLoss({ from: node, time = 0 }: Observation, evidence: Evidence): string {
+function knownLoss({ from: node, time = 0 }: Observation, evidence: Evidence): Known {
   const lastAck = evidence.wires?.events.findLast(
     (event) => event.message === 'ACK' && event.from === node && event.time < time,
   );
@@ -83,7 +100,9 @@ function knownLoss({ from: node, time = 0 }: Observation, evidence: Evidence): s
   if (hasCrashed) return LOST_BY_CRASH;
   // Counter 0 acknowledges a new leader, and with it all transactions of the synchronization.
   const isNewLeaders = lastAck?.message === 'ACK' && lastAck.zxid.endsWith('00000000');
-  return isNewLeaders
-    ? `${LOST_BY_ROLE}; it had acknowledged its leader too early${LOST_BY_CRASH}`
-    : LOST_BY_ROLE;
+  if (!isNewLeaders) return LOST_BY_ROLE;
+  return {
+    remark: `${LOST_BY_ROLE.remark}; it had acknowledged its leader too early${LOST_BY_CRASH.remark}`,
+    knownBugs: [...LOST_BY_ROLE.knownBugs, ...LOST_BY_CRASH.knownBugs],
+  };
 }

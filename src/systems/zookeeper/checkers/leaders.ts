@@ -8,6 +8,7 @@ import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-ru
 import { formatHex } from '../../../base/zxid.ts';
 import { formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { quorumsOf } from '../facts/quorums.ts';
@@ -89,17 +90,21 @@ function describeLeader({ node, epoch, time, now, voters }: Establishment): stri
 /** A leader with less than a quorum is a split brain as soon as another leader continues without it. */
 function withoutQuorum(one: Establishment, evidence: ServerEvidence): Anomaly {
   const { node, lastLogged } = one;
-  const established = `${describeLeader(one)} only, which is not a quorum of ${describeRule(one.rule)}`;
+  const established = [
+    `${describeLeader(one)} only`,
+    `, which is not a quorum of ${describeRule(one.rule)}`,
+  ];
   const unknown = commitUnknownTo(one, evidence);
   if (unknown === undefined) {
     const kind = 'leader-without-quorum';
-    return { kind, message: established, ...since(one), entries: [], nodes: [node] };
+    return { kind, ...inClauses(...established), ...since(one), entries: [], nodes: [node] };
   }
   return {
     kind: 'split-brain',
-    message:
-      `${established}, while server ${unknown.node} led epoch ${unknown.zxid >> 32n} and committed writes ` +
-      `after ${formatHex(lastLogged)} that server ${node} lacked`,
+    ...inClauses(
+      ...established,
+      `, while server ${unknown.node} led epoch ${unknown.zxid >> 32n} and committed writes after ${formatHex(lastLogged)} that server ${node} lacked`,
+    ),
     ...since(one),
     entries: [],
     nodes: [node, unknown.node],
@@ -135,12 +140,15 @@ function commitUnknownTo(
 function conflict(
   one: Establishment,
   other: Establishment,
-): Pick<Anomaly, 'kind' | 'message' | 'property'> | undefined {
+): Pick<Anomaly, 'kind' | 'message' | 'clauses' | 'property'> | undefined {
   const isInOrder = (one.epoch - other.epoch || (one.time ?? 0) - (other.time ?? 0)) <= 0;
   const [earlier, later] = isInOrder ? [one, other] : [other, one];
   const both = `${describeLeader(earlier)}, and ${describeLeader(later)}`;
   if (one.epoch === other.epoch) {
-    const problem = { kind: 'two-leaders', message: `epoch ${one.epoch} was led twice: ${both}` };
+    const problem = {
+      kind: 'two-leaders',
+      ...inClauses(`epoch ${one.epoch} was led twice`, `: ${both}`),
+    };
     // One server that has forgotten its epoch is not a split brain.
     const isOneServer = one.node === other.node;
     return isOneServer ? { ...problem, property: property('Leader election broken') } : problem;
@@ -151,7 +159,7 @@ function conflict(
   const hasNone = [one, other].every(({ rule, voters }) => !isQuorum(rule, voters));
   const why = hasNone ? `. Neither group is a quorum of ${describeRule(one.rule)}` : '';
   const what = `servers ${earlier.node} and ${later.node} were elected by groups that share no server`;
-  return { kind: 'split-brain', message: `${what}: ${both}${why}` };
+  return { kind: 'split-brain', ...inClauses(what, `: ${both}${why}`) };
 }
 
 /** The check from outside: the zxids that clients received, and the epochs on the disks. */
@@ -196,9 +204,10 @@ function sharedZxid(one: AcknowledgedWrite, other: AcknowledgedWrite) {
   const nodes = [one.node, other.node].filter((node) => node !== undefined);
   return {
     kind: 'zxid-acknowledged-twice',
-    message:
-      `zxid ${formatHex(one.zxid)} was acknowledged for two writes, so one has replaced the other: ` +
-      `${describe(one)} and ${describe(other)}`,
+    ...inClauses(
+      `zxid ${formatHex(one.zxid)} was acknowledged for two writes, so one has replaced the other`,
+      `: ${describe(one)} and ${describe(other)}`,
+    ),
     entries: [one, other].flatMap(({ entry }) => entry?.index ?? []),
     time: other.time,
     nodes,

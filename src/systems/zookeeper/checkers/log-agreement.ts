@@ -17,6 +17,7 @@
 
 import { formatHex } from '../../../base/zxid.ts';
 import type { Findings } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { acknowledgedWrites } from '../facts/acknowledged.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
@@ -114,9 +115,11 @@ function judgeFingerprints(findings: Findings, disks: readonly DiskIndex[]): voi
       } else if (known.txn.fingerprint !== txn.fingerprint) {
         findings.add({
           kind: 'divergent-log',
-          message:
-            `zxid ${formatHex(txn.zxid)} names two transactions: ${contentOf(known.txn)} in the log of ` +
-            `server ${known.node}, and ${contentOf(txn)} in the log of server ${node}`,
+          ...inClauses(
+            `zxid ${formatHex(txn.zxid)} names two transactions`,
+            `: ${contentOf(known.txn)} in the log of server ${known.node}`,
+            `, and ${contentOf(txn)} in the log of server ${node}`,
+          ),
           entries: [],
           nodes: [known.node, node],
           zxid: formatHex(txn.zxid),
@@ -149,9 +152,11 @@ function judgePair(
       const fate = committed.has(zxid) ? 'which was committed' : 'of which no commit is known';
       findings.add({
         kind: 'log-prefix-mismatch',
-        message:
-          `the log of server ${having.node} has ${describeTxn(txn)}, ${fate}; the log of server ` +
-          `${lacking.node} lacks it, although both have the later transaction ${formatHex(common)}`,
+        ...inClauses(
+          `the log of server ${having.node} has ${describeTxn(txn)}, ${fate}`,
+          `; the log of server ${lacking.node} lacks it`,
+          `, although both have the later transaction ${formatHex(common)}`,
+        ),
         entries: [],
         nodes: [having.node, lacking.node],
         zxid: formatHex(zxid),

@@ -3,10 +3,12 @@
  * A decision of a leader needs a quorum of the members that are in force there. The commit of a change needs one of the new
  * members too.
  */
+
 import { isQuorum } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import { Findings, serversOf } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
 
@@ -36,9 +38,10 @@ export function checkMembers({ events }: Pick<ServerEvidence, 'events'>): CheckR
           : `committed zxid ${event.args.zxid}`;
         findings.add({
           kind: 'no-quorum-of-members',
-          message:
-            `server ${node} ${decision} with ${serversOf(agreed)} only, which is not a quorum of ` +
-            `${serversOf(new Set(members.voters))}, the members of version ${formatHex(members.version)}`,
+          ...inClauses(
+            `server ${node} ${decision} with ${serversOf(agreed)} only`,
+            `, which is not a quorum of ${serversOf(new Set(members.voters))}, the members of version ${formatHex(members.version)}`,
+          ),
           entries: [],
           nodes: [node],
           ...(event.time === undefined ? {} : { time: event.time }),

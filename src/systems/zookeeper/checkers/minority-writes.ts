@@ -4,6 +4,7 @@
  */
 
 import { formatTime, serversOf } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Partition } from '../../../harness/facts/timeline.ts';
 import { isDone } from '../contract/transactions.ts';
@@ -65,9 +66,10 @@ export const minorityWrites = defineChecker(
       if (acknowledged === undefined) continue;
       findings.add({
         kind: 'minority-acknowledged-write',
-        message:
-          `server ${node} acknowledged ${request} at ${formatTime(acknowledged)} without a quorum: since ` +
-          `${formatTime(partition.from)} its side of the partition was only ${serversOf(side)}`,
+        ...inClauses(
+          `server ${node} acknowledged ${request} at ${formatTime(acknowledged)} without a quorum`,
+          `: since ${formatTime(partition.from)} its side of the partition was only ${serversOf(side)}`,
+        ),
         entries: [],
         time: acknowledged,
         nodes: side,

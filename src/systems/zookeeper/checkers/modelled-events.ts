@@ -15,12 +15,13 @@ import { rolesIn } from '../facts/terms.ts';
 import { isDamage } from '../nodes/tuning.ts';
 import { checkConformance } from './conformance.ts';
 
-const NOT_FOLLOWED = 'and later events were not followed';
+/** The key of the events that were not followed, in `excused`. */
+const NOT_FOLLOWED = 'the event follows a step that the model lacks';
 
 /** Continues a sentence that counts explained runs. Empty if all were followed to their end. */
 export function partlyFollowed(results: readonly Pick<RunResult, 'checks'>[]): string {
   const { length } = results.filter(({ checks }) =>
-    checks.some(({ summary }) => summary.endsWith(NOT_FOLLOWED)),
+    checks.some(({ excused }) => excused?.[NOT_FOLLOWED] !== undefined),
   );
   return length === 0
     ? ''
@@ -43,8 +44,8 @@ export function checkModelledEvents(evidence: Evidence): readonly CheckResult[] 
     const left = [...events.values()].flat().filter(({ time = 0 }) => time >= endNs).length;
     return {
       ...result,
-      excused: { 'the event follows a step that the model lacks': left },
-      summary: `${result.summary}; the model lacks a step at ${formatTime(endNs)}, ${NOT_FOLLOWED}`,
+      excused: { [NOT_FOLLOWED]: left },
+      summary: `${result.summary}; the model lacks a step at ${formatTime(endNs)}, and later events were not followed`,
     };
   });
 }

@@ -67,6 +67,7 @@ function checkPaxos(evidence: Evidence): readonly CheckResult[] {
   const { result } = conform({
     checker: NAME,
     model: logPaxos.name,
+    nodeWord: 'server',
     spec: { ...logPaxosSpec(scope, (acceptors) => isQuorum(rule, acceptors)), sometimes: {} },
     streams: rule.voters.map((node) => stepsOf(events.get(node) ?? [])),
     // A simulation sees each event when it happens. The traces of real servers are read at intervals.

@@ -10,6 +10,7 @@ import type { ProtocolActs } from '../../../base/protocol-event.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import type { Need } from '../../../checker/checker.ts';
 import { type Findings, formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import type { Call } from '../contract/journal/call.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { hex } from '../contract/journal/sessions.ts';
@@ -78,9 +79,10 @@ function judgeReply(
   const { node, session, client } = connection;
   findings.add({
     kind: 'resumed-before-own-write',
-    message:
-      `server ${node ?? '?'} answered the resumed session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} from zxid ${hex(zxid)}, ` +
-      `without the ${write.op} that it had sent on an earlier connection, which took effect at zxid ${formatHex(write.zxid)}`,
+    ...inClauses(
+      `server ${node ?? '?'} answered the resumed session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} from zxid ${hex(zxid)}`,
+      `, without the ${write.op} that it had sent on an earlier connection, which took effect at zxid ${formatHex(write.zxid)}`,
+    ),
     entries: [],
     time: endTime,
     zxid: formatHex(write.zxid),

@@ -8,6 +8,7 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { isEffectiveRequest, storedTxns } from '../facts/commits.ts';
 import type { LoggedTxn } from '../facts/server-disk.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
@@ -33,9 +34,11 @@ export const sessionWrites = defineChecker<ServerEvidence>(
       }
       findings.add({
         kind: 'session-writes-reordered',
-        message:
-          `request ${cxid} of session ${formatHex(session)} took effect at zxid ${formatHex(zxid)}, ` +
-          `after request ${before.cxid} at zxid ${formatHex(before.zxid)}, which the client sent later`,
+        ...inClauses(
+          `request ${cxid} of session ${formatHex(session)} took effect at zxid ${formatHex(zxid)}`,
+          `, after request ${before.cxid} at zxid ${formatHex(before.zxid)}`,
+          ', which the client sent later',
+        ),
         entries: [],
         nodes,
         zxid: formatHex(zxid),

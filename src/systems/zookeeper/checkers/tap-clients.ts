@@ -3,9 +3,11 @@
  * acknowledged the proposal. The leader's acknowledgement of its own proposal is not sent over a wire, so it
  * is always counted. The model of ZAB has no clients, so conformance cannot find such an answer.
  */
+
 import { formatCount } from '../../../base/counted.ts';
 import { Findings, formatTime, quorumOf, serversOf } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import type { TapEvent, TapRecording } from '../nodes/wire-tap/tap-event.ts';
 
 interface Proposed {
@@ -96,7 +98,7 @@ class ClientsCheck {
           ] as const);
     this.findings.add({
       kind,
-      message: `${answer} at ${when}, ${message}`,
+      ...inClauses(`${answer} at ${when}`, `, ${message}`),
       entries: [],
       time: event.time,
       nodes,

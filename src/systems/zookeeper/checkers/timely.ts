@@ -4,6 +4,7 @@
  */
 
 import { formatTime } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
@@ -55,7 +56,10 @@ export const timelyService = defineChecker(
         if (until - from <= boundNs || nodes.some((node) => calm.touched.has(node))) continue;
         findings.add({
           kind: 'server-does-not-serve',
-          message: `${text} from ${formatTime(from)} to ${formatTime(until)}, although a quorum without a fault ran and was connected all the time${explainOutage(evidence.events, nodes, until)}`,
+          ...inClauses(
+            `${text} from ${formatTime(from)} to ${formatTime(until)}`,
+            `, although a quorum without a fault ran and was connected all the time${explainOutage(evidence.events, nodes, until)}`,
+          ),
           entries: [],
           time: from + boundNs,
           nodes,

@@ -9,6 +9,7 @@ import { property } from '../../../base/properties.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import { Findings } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { parentOf } from '../contract/plain-tree.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import { diskNodes, type PlainState } from '../facts/plain-state.ts';
@@ -43,7 +44,7 @@ function judgeSnapshot(findings: Findings, snapshot: WrittenSnapshot, isDamaged:
     findings.add({
       kind: 'wrong-snapshot',
       property: property('Recovery from disk broken'),
-      message: `server ${node} wrote ${name}, which ${text}`,
+      ...inClauses(`server ${node} wrote ${name}`, `, which ${text}`),
       entries: [],
       nodes: [node],
     });
@@ -113,10 +114,10 @@ function compareSessions(findings: Findings, behind: DiskIndex, ahead: DiskIndex
     if (touched.has(id) || one.get(id) === other.get(id)) continue;
     findings.add({
       kind: 'session-mismatch',
-      message:
-        `session ${formatHex(id)} is ${sessionText(one.get(id))} on the disk of server ${behind.node} ` +
-        `(at ${formatHex(behind.disk.lastZxid)}), and ${sessionText(other.get(id))} on that of server ${ahead.node} ` +
-        `(at ${formatHex(ahead.disk.lastZxid)})`,
+      ...inClauses(
+        `session ${formatHex(id)} is ${sessionText(one.get(id))} on the disk of server ${behind.node} (at ${formatHex(behind.disk.lastZxid)})`,
+        `, and ${sessionText(other.get(id))} on that of server ${ahead.node} (at ${formatHex(ahead.disk.lastZxid)})`,
+      ),
       entries: [],
       nodes: [behind.node, ahead.node],
     });

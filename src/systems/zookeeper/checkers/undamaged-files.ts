@@ -4,6 +4,7 @@
  */
 
 import { LogMessage } from '../../../base/log-message.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { isDamage } from '../nodes/tuning.ts';
 import { defineChecker, OWN_SERVERS } from './define.ts';
 
@@ -25,8 +26,8 @@ export const undamagedFiles = defineChecker(
   ({ plan, disks, reports = [] }, findings) => {
     if (plan.faults.some(isDamage)) return;
     const add = (node: number, what: string): void => {
-      const message = `no fault damaged a file, but server ${node} ${what}`;
-      findings.add({ kind: 'damaged-file', message, entries: [], nodes: [node] });
+      const wording = inClauses('no fault damaged a file', `, but server ${node} ${what}`);
+      findings.add({ kind: 'damaged-file', ...wording, entries: [], nodes: [node] });
     };
     for (const [node, { log, tornLogs = [] }] of disks) {
       findings.looked += new Set(log.map(({ file }) => file)).size;

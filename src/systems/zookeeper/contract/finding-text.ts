@@ -2,6 +2,7 @@
 
 import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { inClauses, type Wording } from '../../../checker/wording.ts';
 import type { Connection } from './journal/call.ts';
 import { clientText } from './journal/journal.ts';
 import { type Call, hex, type SeenEvent } from './journal/sessions.ts';
@@ -28,19 +29,19 @@ export const serverText = (node: number | undefined): string =>
   node === undefined ? 'a server' : `server ${node}`;
 
 /** `server 2 answered setData /r/3 of client 4 wrongly at 12.481 s (zxid 0x200000011): version is 3, should be 4` */
-export function wrongAnswer(call: Call, what: string): string {
-  if (!call.isAnswered) return `${callText(call)}: ${what}`;
+export function wrongAnswer(call: Call, what: string): Wording {
+  if (!call.isAnswered) return inClauses(callText(call), `: ${what}`);
   const { client, node } = call.connection;
   const whose = `${requestText(call)} of ${clientText(client)}`;
   const when = `at ${formatTime(call.endTime)} (zxid ${hex(call.zxid)})`;
-  return `${serverText(node)} answered ${whose} wrongly ${when}: ${what}`;
+  return inClauses(`${serverText(node)} answered ${whose} wrongly ${when}`, `: ${what}`);
 }
 
 /** `server 2 sent client 4 the event nodeDeleted /lock/a at 12.481 s, for which it had set no watch` */
-export function wrongEvent({ connection, event, path, time }: SeenEvent, what: string): string {
+export function wrongEvent({ connection, event, path, time }: SeenEvent, what: string): Wording {
   const { client, node } = connection;
   const sent = `sent ${clientText(client)} the event ${event} ${path} at ${formatTime(time)}`;
-  return `${serverText(node)} ${sent}, ${what}`;
+  return inClauses(`${serverText(node)} ${sent}`, `, ${what}`);
 }
 
 /** `server 2 did not send client 4 the event nodeDeleted /lock/a` */

@@ -4,6 +4,7 @@
  */
 
 import type { Findings } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { limitsPath } from '../../../wire/quota.ts';
 import { ANONYMOUS } from './acl.ts';
 import type { Callers } from './callers.ts';
@@ -278,7 +279,7 @@ class Replay {
       findings.add({
         ...factsOf(call),
         kind: isMulti ? 'multi-not-atomic' : 'reply-differs',
-        message: wrongAnswer(call, `${which}${problem}`),
+        ...wrongAnswer(call, `${which}${problem}`),
       });
       return;
     }
@@ -331,8 +332,11 @@ class Replay {
     const text = path.slice(part.path.length);
     const number = Number(text);
     if (!path.startsWith(part.path) || !/^(\d{10,}|-\d{9,})$/.test(text)) {
-      const message = `${callText(call)} was named ${path}, which is not ten digits after it`;
-      sequences.add({ ...factsOf(call), kind: 'sequence-malformed', message });
+      const wording = inClauses(
+        `${callText(call)} was named ${path}`,
+        ', which is not ten digits after it',
+      );
+      sequences.add({ ...factsOf(call), kind: 'sequence-malformed', ...wording });
       return;
     }
     const name = `${parent}\n${this.#tree.get(parent)?.czxid ?? 0}`;
@@ -383,7 +387,7 @@ class Replay {
       (isMulti ? this.#findings.multi : this.#findings.replay).add({
         ...factsOf(call),
         kind: isMulti ? 'multi-not-atomic' : 'reply-differs',
-        message: wrongAnswer(call, `it was done, should be ${resultText(error)}`),
+        ...wrongAnswer(call, `it was done, should be ${resultText(error)}`),
       });
     }
     const names = paths?.length === parts.length ? paths : undefined;

@@ -7,6 +7,7 @@
  */
 
 import type { Findings } from '../../../checker/report.ts';
+import { inClauses } from '../../../checker/wording.ts';
 import { aclOf, isDecidable } from './acl.ts';
 import { callText, factsOf, requestText } from './finding-text.ts';
 import type { Session } from './journal/call.ts';
@@ -465,7 +466,7 @@ function reportUsedTwice(findings: Findings, before: Txn, txn: Txn): void {
   findings.add({
     ...(txn.call === undefined ? { entries: [] } : factsOf(txn.call)),
     kind: 'zxid-used-twice',
-    message: `zxid ${hex(txn.zxid)} is two transactions: ${text(before)} and ${text(txn)}`,
+    ...inClauses(`zxid ${hex(txn.zxid)} is two transactions`, `: ${text(before)} and ${text(txn)}`),
   });
 }
 
@@ -485,9 +486,10 @@ function judgeRealTime(findings: Findings, zxid: number, call: Call): void {
     findings.add({
       ...factsOf(call),
       kind: 'write-before-its-time',
-      message:
-        `${callText(call)} has zxid ${hex(zxid)}, but zxid ${hex(call.floor)} had been ` +
-        'received by a client before it was sent',
+      ...inClauses(
+        `${callText(call)} has zxid ${hex(zxid)}`,
+        `, but zxid ${hex(call.floor)} had been received by a client before it was sent`,
+      ),
     });
   }
   if (call.isAnswered && call.zxid < zxid) {

@@ -20,6 +20,8 @@ declare module '../../../checker/verdict.ts' {
   interface Anomaly {
     readonly path?: string;
     readonly zxid?: string;
+    /** The issues of Apache ZooKeeper that describe this bug, such as `ZOOKEEPER-4685`. */
+    readonly knownBugs?: readonly string[];
   }
 }
 

@@ -1,4 +1,5 @@
 /** The checkers count lost writes, and name the faults that met them. */
+
 import { expect, test } from 'vitest';
 import {
   checkKafka,
@@ -10,6 +11,7 @@ import { violationsIn } from '../../../../src/checker/findings.ts';
 import type { HistoryEntry, Operation } from '../../../../src/checker/history.ts';
 import { pairOperations } from '../../../../src/checker/pairing.ts';
 import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
+import { describeScene } from '../../../../src/harness/judge/finding-text.ts';
 import { sceneOf } from '../../../../src/harness/judge/scene.ts';
 
 type Step = readonly [f: string, value: unknown, answer?: unknown, more?: Partial<HistoryEntry>];
@@ -78,7 +80,7 @@ test('a skipped append is lost, and a stale read has its key, value, node and ti
   });
   const stale = strict(reading([1, 2]));
   expect(stale.loss).toBeUndefined();
-  expect(stale.summary).toMatch(/read "?x"? = \[1, ?2\]\) answered by server 1 at 7.000 s/);
+  expect(stale.summary).toMatch(/read "?x"? = \[1, ?2\]\) answered by node 1 at 7.000 s/);
 });
 
 /** The adds last from 0 to 1 s, from 2 to 3 s, and so on. */
@@ -114,20 +116,23 @@ test.each([
   ['the node after a write that survived', [fault('kill', 7.1, 8)], 'no fault met it then'],
   ['no connection', [{ ...fault('reset', 2, 6), isMissed: true }], 'no fault met it then'],
 ])('two writes are lost, and a fault met %s', (_, faults, words) => {
-  const { met, example } = sceneWith([0, 3, 4, 5], faults);
-  expect(met).toContain(
+  const scene = sceneWith([0, 3, 4, 5], faults);
+  expect(scene.encounter.code).toBe('lost-writes');
+  expect(describeScene(scene, 'server')).toContain(
     `2 writes in a row are lost, which server 1 acknowledged from 3.000 s to 5.000 s; ${words}`,
   );
-  expect(example?.invoke.value).toBe(1);
+  expect(scene.example?.invoke.value).toBe(1);
 });
 
 test('the example stays the first lost write, and the other losses are counted by their faults', () => {
-  const { met, from, to } = sceneWith(
+  const scene = sceneWith(
     [0, 2, 4],
     [fault('kill', 3.5, 4), fault('kill', 7.5, 8)].map((one, id) => ({ ...one, id: `${id}` })),
   );
-  expect(met).toMatch(/3 such places, of which 2 met kill, 1 met no fault$/);
-  expect([from, to]).toEqual([2e9, 3.5e9]);
+  expect(describeScene(scene, 'server')).toMatch(
+    /3 such places, of which 2 met kill, 1 met no fault$/,
+  );
+  expect([scene.from, scene.to]).toEqual([2e9, 3.5e9]);
 });
 
 test('a loss without an end names the faults around its first write', () => {
@@ -135,7 +140,7 @@ test('a loss without an end names the faults around its first write', () => {
   const history = historyOf([...adds, ['read', undefined, [1], final(1)]]);
   const [finding] = violationsIn([checkSetFull(pairOperations(history))]);
   const faults = [fault('cut', 0.2, 0.5), fault('pause', 3.2, 3.5), fault('kill', 6.2, 6.5)];
-  expect(sceneOf(finding, { history, faults }, 0).met).toMatch(
+  expect(describeScene(sceneOf(finding, { history, faults }, 0), 'server')).toMatch(
     /its beginning lies between cut of server 1 .* and pause of server 1 \(3.200 s to 3.500 s\)$/,
   );
 });

@@ -24,7 +24,7 @@ test.each([
   [2, 0, 'may be needed'],
 ])('with %d failures, and %d without it, a fault %s', (withIt, without, need) => {
   expect(neededFaults(resultOf(withIt, without))).toEqual([kill]);
-  expect(describeLikelihood(resultOf(withIt, without))).toEqual([
+  expect(describeLikelihood(resultOf(withIt, without), 'server')).toEqual([
     `kill of server 2 at 3.210 s ${need}: ${without} of 10 runs fail without it`,
     `with it, ${withIt} of 10 runs with other seeds fail`,
   ]);
@@ -32,13 +32,13 @@ test.each([
 
 test('reruns that never fail are no evidence for a fault, least of all one after the violation', () => {
   const usual = '0 of 10 runs with other seeds fail';
-  expect(describeLikelihood(resultOf(0, 0))).toEqual([
+  expect(describeLikelihood(resultOf(0, 0), 'server')).toEqual([
     'kill of server 2 at 3.210 s may be needed: shrinking did not remove it',
     `with it, ${usual}`,
   ]);
   const anomalies = [{ kind: 'early', message: 'it shows', entries: [], time: 3e9 }];
   const checks = [{ checker: 'some', verdict: 'violation', summary: '', anomalies }];
-  expect(describeLikelihood({ ...resultOf(0, 0), checks })).toEqual([
+  expect(describeLikelihood({ ...resultOf(0, 0), checks }, 'server')).toEqual([
     `no single fault was found to be needed: ${usual}`,
   ]);
 });
@@ -46,20 +46,20 @@ test('reruns that never fail are no evidence for a fault, least of all one after
 test('a violation is not certain before the fault that makes it so', () => {
   const result = resultOf(10, 0, [{ ...kill, applied: 3.214e9 }]);
   const certainty = { time: 3.212e9, curve: [{ time: 3.212e9, failed: 4, runs: 4 }] };
-  expect(describeLikelihood({ ...result, certainty }).at(-1)).toBe(
+  expect(describeLikelihood({ ...result, certainty }, 'server').at(-1)).toBe(
     'the failure became certain at 3.214 s: 4 of 4 reruns from then on fail',
   );
 });
 
 test('a fault that makes no clear difference is not listed', () => {
   expect(neededFaults(resultOf(10, 9))).toEqual([]);
-  expect(describeLikelihood(resultOf(10, 9))).toEqual([
+  expect(describeLikelihood(resultOf(10, 9), 'server')).toEqual([
     'no fault is needed: 10 of 10 runs with other seeds fail',
   ]);
 });
 
 test('a fault that was never left out is not called needless', () => {
-  const [sentence] = describeLikelihood(resultOf(10, 9, [{ ...kill, id: 'last' }]));
+  const [sentence] = describeLikelihood(resultOf(10, 9, [{ ...kill, id: 'last' }]), 'server');
   expect(sentence).toMatch(/^no single fault was found to be needed/);
 });
 

@@ -7,7 +7,9 @@
  * - When a leader is established. It gives each session its full timeout, because clients could not reach it before. No fault
  *   excuses an earlier expiry.
  */
+
 import { Findings, formatTime } from '../../../../checker/report.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import { clientText, excuse } from '../finding-text.ts';
 import type { Session } from '../journal/call.ts';
 import type { Calls, Sessions } from '../journal/sessions.ts';
@@ -43,9 +45,10 @@ export function judgeExpiry({ sessions, calls }: Sessions, evidence: ExpiryEvide
     if (ledNs !== undefined && time + SLACK_NS < ledNs + session.timeoutMs * 1e6) {
       findings.add({
         ...{ kind: 'session-shortened-by-new-leader', entries: [], time, nodes: [node] },
-        message:
-          `server ${node} expired session ${id} of ${clientText(session.client)} at ${formatTime(time)}, only ${Math.round((time - ledNs) / 1e6)} ms after it ` +
-          `became leader; a new leader must give the session its whole timeout of ${session.timeoutMs} ms`,
+        ...inClauses(
+          `server ${node} expired session ${id} of ${clientText(session.client)} at ${formatTime(time)}, only ${Math.round((time - ledNs) / 1e6)} ms after it became leader`,
+          `; a new leader must give the session its whole timeout of ${session.timeoutMs} ms`,
+        ),
       });
       continue;
     }
@@ -62,10 +65,10 @@ export function judgeExpiry({ sessions, calls }: Sessions, evidence: ExpiryEvide
     }
     findings.add({
       ...{ kind: 'session-expired-too-early', entries: [], time, nodes: [node] },
-      message:
-        `session ${id} of ${clientText(session.client)} was expired by server ${node} at ${formatTime(time)}, ` +
-        `although server ${server} heard of it at ${formatTime(heardNs)} or later ` +
-        `and its timeout is ${session.timeoutMs} ms`,
+      ...inClauses(
+        `session ${id} of ${clientText(session.client)} was expired by server ${node} at ${formatTime(time)}`,
+        `, although server ${server} heard of it at ${formatTime(heardNs)} or later and its timeout is ${session.timeoutMs} ms`,
+      ),
     });
   }
   return findings;

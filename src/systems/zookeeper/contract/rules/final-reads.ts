@@ -8,6 +8,7 @@ import { formatHex } from '../../../../base/zxid.ts';
 import type { Operation } from '../../../../checker/history.ts';
 import { Findings, field, serversOf } from '../../../../checker/report.ts';
 import type { Anomaly, CheckResult } from '../../../../checker/verdict.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import { hexOf, pathOfKey } from '../hex.ts';
 import { readOf, type WriteEntry, writeOf } from '../register-entries.ts';
 
@@ -142,15 +143,18 @@ function judgeAgainstWrites(
     zxid: formatHex(zxid),
   };
   if (read.mzxid < zxid) {
-    const message = `in the end ${shown}, though ${owed}`;
-    findings.add({ ...anomaly, kind: 'acknowledged-write-lost', message });
+    const wording = inClauses(`in the end ${shown}`, `, though ${owed}`);
+    findings.add({ ...anomaly, kind: 'acknowledged-write-lost', ...wording });
   } else if (read.mzxid === zxid) {
     if (read.value === newest.value) return;
-    const message = `in the end ${shown}, though ${owed}`;
-    findings.add({ ...anomaly, kind: 'acknowledged-write-replaced', message });
+    const wording = inClauses(`in the end ${shown}`, `, though ${owed}`);
+    findings.add({ ...anomaly, kind: 'acknowledged-write-replaced', ...wording });
   } else if (!here.some((write) => couldOvertake(write, read.value, read.mzxid))) {
-    const message = `in the end ${shown}, by no write that can have come last; ${owed}`;
-    findings.add({ ...anomaly, kind: 'final-value-from-nowhere', message });
+    const wording = inClauses(
+      `in the end ${shown}, by no write that can have come last`,
+      `; ${owed}`,
+    );
+    findings.add({ ...anomaly, kind: 'final-value-from-nowhere', ...wording });
   }
 }
 

@@ -2,7 +2,9 @@
  * Servers delete some nodes by themselves: containers that have lost their last child, and nodes that were not written for
  * their TTL. The log shows each deletion, and the replay shows whether it was due.
  */
+
 import { Findings, formatTime } from '../../../../checker/report.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import { hex } from '../journal/sessions.ts';
 import type { PlainNode, PlainTree } from '../plain-tree.ts';
 import type { UncertainNodes } from '../transactions.ts';
@@ -51,7 +53,7 @@ export class LifetimeJudge {
     const server = decision === undefined ? 'a server' : `server ${decision.node}`;
     this.findings.add({
       ...{ kind: 'node-deleted-early', entries: [], path, zxid: hex(zxid) },
-      message: `${server} deleted ${path} by itself, although ${why}`,
+      ...inClauses(`${server} deleted ${path} by itself`, `, although ${why}`),
       ...(decision && { nodes: [decision.node] }),
       ...(decision?.time === undefined ? {} : { time: decision.time }),
     });

@@ -101,7 +101,7 @@ export class LooseReads {
   }
 
   #add(call: Call, kind: string, what: string): void {
-    this.#findings.add({ ...factsOf(call), kind, message: wrongAnswer(call, what) });
+    this.#findings.add({ ...factsOf(call), kind, ...wrongAnswer(call, what) });
   }
 
   #txnAt(zxid: number): Txn | undefined {

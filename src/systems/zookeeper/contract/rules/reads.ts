@@ -5,7 +5,9 @@
  * missing, a multi is seen in part, an ephemeral node exists without its session or is missing although its
  * session is alive, an ACL is not obeyed, or any other wrong state.
  */
+
 import { type Findings, formatTime } from '../../../../checker/report.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import { ADMIN, aclText, OPEN, permits, READ, shownAcl } from '../acl.ts';
 import type { Callers } from '../callers.ts';
 import {
@@ -201,9 +203,10 @@ export class ReadJudge {
       this.#findings.ephemerals.add({
         ...factsOf(call),
         kind: 'ephemeral-outlives-session',
-        message:
-          `${serverText(connection.node)} kept ${child} when ${whose} ended at zxid ${hex(end.zxid)}: it lists the node in ` +
-          `its answer to ${requestText(call)} at ${formatTime(call.endTime)}`,
+        ...inClauses(
+          `${serverText(connection.node)} kept ${child} when ${whose} ended at zxid ${hex(end.zxid)}`,
+          `: it lists the node in its answer to ${requestText(call)} at ${formatTime(call.endTime)}`,
+        ),
       });
       return true;
     }
@@ -244,9 +247,10 @@ export class ReadJudge {
       ephemerals.add({
         ...factsOf(call),
         kind: 'ephemeral-outlives-session',
-        message:
-          `${serverText(call.connection.node)} did not change ${path} when session ${txn.session} ended at zxid ` +
-          `${hex(txn.zxid)}: ${requestText(call)} at ${formatTime(call.endTime)} shows the state before it`,
+        ...inClauses(
+          `${serverText(call.connection.node)} did not change ${path} when session ${txn.session} ended at zxid ${hex(txn.zxid)}`,
+          `: ${requestText(call)} at ${formatTime(call.endTime)} shows the state before it`,
+        ),
       });
     } else if (txn.session === call.connection.session.id) {
       this.#add(ownWrites, call, 'own-write-not-read', what);
@@ -340,7 +344,7 @@ export class ReadJudge {
   }
 
   #add(findings: Findings, call: Call, kind: string, what: string): void {
-    findings.add({ ...factsOf(call), kind, message: wrongAnswer(call, what) });
+    findings.add({ ...factsOf(call), kind, ...wrongAnswer(call, what) });
   }
 }
 

@@ -3,10 +3,12 @@
  * of sessions records answers as they arrive, so the contract's checks cannot see a client that returns an
  * older answer.
  */
+
 import { parseHex } from '../../../../base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../../../checker/history.ts';
 import { clientOf, Findings, field, textField, whenAndWhere } from '../../../../checker/report.ts';
 import type { CheckResult } from '../../../../checker/verdict.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import type { JournalRecord, JournalRequest } from '../journal/journal.ts';
 import { hex } from '../journal/sessions.ts';
 import { readOf } from '../register-entries.ts';
@@ -32,9 +34,10 @@ export function checkReturnedReads(
     if ((arrivals.get(name) ?? -1) >= operation.invoke.time) continue;
     findings.add({
       kind: 'answer-from-nowhere',
-      message:
-        `${operation.f} of ${path} by ${clientOf(entry)} returned ${JSON.stringify(value)} ` +
-        `${whenAndWhere(entry)}, but no server had answered that since it began`,
+      ...inClauses(
+        `${operation.f} of ${path} by ${clientOf(entry)} returned ${JSON.stringify(value)} ${whenAndWhere(entry)}`,
+        ', but no server had answered that since it began',
+      ),
       entries: [operation.invoke.index, entry.index],
       time: entry.time,
       path,

@@ -4,7 +4,9 @@
  * does not continue after its end. One rule holds across sessions: a sync brings its server up to date with
  * the leader.
  */
+
 import { Findings, formatTime } from '../../../../checker/report.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import {
   callText,
   clientText,
@@ -85,7 +87,7 @@ export class SessionJudge {
     this.findings.add({
       ...factsOf(call),
       kind: 'answered-after-close',
-      message: `${callText(call)}: session ${id} had been closed at zxid ${hex(closed.zxid)}`,
+      ...inClauses(callText(call), `: session ${id} had been closed at zxid ${hex(closed.zxid)}`),
     });
   }
 }
@@ -100,7 +102,7 @@ function report(
       : `${serverText(node)} answered ${clientText(client)} wrongly`;
   findings.add({
     ...{ kind, entries: [], time },
-    message: `${wrong} at ${formatTime(time)} (session ${session}): ${what}`,
+    ...inClauses(`${wrong} at ${formatTime(time)} (session ${session})`, `: ${what}`),
     ...(node === undefined ? {} : { nodes: [node] }),
   });
 }
@@ -137,7 +139,7 @@ export class SyncJudge {
       this.findings.add({
         ...factsOf(call),
         kind: 'sync-missed-a-write',
-        message: wrongAnswer(
+        ...wrongAnswer(
           call,
           `it had not caught up with zxid ${hex(call.floor)}, which a client had seen before the sync began`,
         ),

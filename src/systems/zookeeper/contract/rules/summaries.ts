@@ -95,7 +95,7 @@ export class Summaries {
       this.#findings.count('reads behind their own header');
       return;
     }
-    const message = wrongAnswer(call, `${verb} ${shown}, should be ${due}`);
-    this.#findings.add({ ...factsOf(call), kind: 'state-that-never-was', message });
+    const wording = wrongAnswer(call, `${verb} ${shown}, should be ${due}`);
+    this.#findings.add({ ...factsOf(call), kind: 'state-that-never-was', ...wording });
   }
 }

@@ -10,7 +10,9 @@
  * it read. If one edge does not lead forward, the check searches for a cycle in the graph of all edges. That graph
  * does not use zxids.
  */
+
 import { Findings } from '../../../../checker/report.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import { callText, factsOf } from '../finding-text.ts';
 import type { Call, Sessions } from '../journal/sessions.ts';
 import { NONE, type Register, Registers } from '../registers.ts';
@@ -101,7 +103,10 @@ export class ValueOrderJudge {
     this.findings.add({
       ...factsOf(first.from),
       kind: 'no-order-fits',
-      message: `no order of operations explains ${callText(first.from)}: each of ${cycle.length} operations would have to come before the next, in a cycle`,
+      ...inClauses(
+        `no order of operations explains ${callText(first.from)}`,
+        `: each of ${cycle.length} operations would have to come before the next, in a cycle`,
+      ),
       story,
     });
   }

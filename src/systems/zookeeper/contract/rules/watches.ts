@@ -9,9 +9,11 @@
  * for every change, and no such catch-up. Recursive watches are in recursive-watches.ts. If the zxid of a change
  * is uncertain, the checker does not demand an event.
  */
+
 import { Heap } from '../../../../base/heap.ts';
 import { firstIndex } from '../../../../base/search.ts';
 import { Findings, formatTime } from '../../../../checker/report.ts';
+import { inClauses } from '../../../../checker/wording.ts';
 import {
   callText,
   factsOf,
@@ -409,7 +411,7 @@ class ConnectionWatches {
         ...factsOf(call),
         kind: 'watch-not-caught-up',
         path,
-        message: `${callText(call)}: ${owed} ${path} happened meanwhile and was not reported`,
+        ...inClauses(callText(call), `: ${owed} ${path} happened meanwhile and was not reported`),
       });
     }
   }
@@ -429,6 +431,6 @@ class ConnectionWatches {
   }
 
   #add(event: SeenEvent, kind: string, what: string): void {
-    this.#findings.add({ ...factsOfEvent(event), kind, message: wrongEvent(event, what) });
+    this.#findings.add({ ...factsOfEvent(event), kind, ...wrongEvent(event, what) });
   }
 }

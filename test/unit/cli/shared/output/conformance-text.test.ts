@@ -29,7 +29,7 @@ test('says nothing where no run was checked', () => {
 });
 
 test('says how many runs were followed only in part', () => {
-  const summary = 'the model lacks a step at 1.000 s, and later events were not followed';
-  const partial = { ...checked, checks: [{ ...checked.checks[0], summary }] };
+  const excused = { 'the event follows a step that the model lacks': 7 };
+  const partial = { ...checked, checks: [{ ...checked.checks[0], excused }] };
   expect(conformanceSummary([checked, partial])[0]).toContain('; 1 of them only up to a step');
 });

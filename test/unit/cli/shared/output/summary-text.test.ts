@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { Screen } from '../../../../../src/cli/shared/output/screen.ts';
 import { summaryText } from '../../../../../src/cli/shared/output/summary-text.ts';
 import { loadTerminalLibraries } from '../../../../../src/cli/shared/output/terminal-libraries.ts';
-import { namingPlantedBugs } from '../../../../../src/harness/judge/planted-bugs.ts';
+import { withPlantedBugs } from '../../../../../src/harness/judge/planted-bugs.ts';
 import { recordingStream } from '../../../../support/cli/terminal.ts';
 
 await loadTerminalLibraries();
@@ -34,8 +34,8 @@ const red = {
 };
 
 const single = (verdict, sentence, plantedBugs) => ({
-  ...{ verdict, plantedBugs, reasons: [], counts: { runs: 1 }, paths: {}, next: [] },
-  sentence: namingPlantedBugs({ verdict, sentence }, plantedBugs),
+  ...{ verdict, plantedBugs, counts: { runs: 1 }, paths: {}, next: [] },
+  ...withPlantedBugs({ verdict, sentence, reasons: [] }, plantedBugs),
 });
 
 test('a green main job leaves at most 24 rows, also on a host without Docker and FUSE', () => {
@@ -123,6 +123,14 @@ test('a planted bug is found or missed, and never passes', () => {
   expect(textOf('unknown')).toMatch(/^\? UNKNOWN .*planted bug bug/);
   const claims = [{ title: 'CP', verdict: 'pass', sentence: 'Good.' }];
   expect(summaryText({ ...single('pass', 'Good.', ['bug']), claims })).not.toContain('PASS');
+});
+
+test('a group does not repeat the planted bugs of the heading', () => {
+  const named = group(1, 'Split brain: two led (with the planted bug bug)', '1-01');
+  const failures = [{ ...named, property: 'Split brain', statement: 'two led' }];
+  expect(rowsOf(summaryText({ ...red, failures, plantedBugs: ['bug'] }))).toContain(
+    '✕ 1 run  Split brain: two led',
+  );
 });
 
 test('only a pass says what the full job adds', () => {

@@ -46,6 +46,37 @@ test('a result gets the present wording, and no version of this code', () => {
   expect(upgradeResult(present)).toEqual(present);
 });
 
+test.each([
+  ['x is 1, but y is 2', { clauses: ['x is 1', ', but y is 2'] }],
+  ['but y is 2', {}],
+  ['2 of 9 elements lost on node 1; 7 is lost', { example: 'on node 1, 7 is lost' }],
+  ['1 of 1,000 records lost: 7 is lost', { example: '7 is lost' }],
+])('the anomaly "%s" gets %j', (message, fields) => {
+  const stored = { reasons: ['a headline', 'but y is 2'], checks: [{ anomalies: [{ message }] }] };
+  const upgraded = upgradeResult(stored);
+  expect(upgraded.checks[0].anomalies).toEqual([{ message, ...fields }]);
+  expect(upgradeResult(upgraded)).toEqual(upgraded);
+});
+
+test('a group of violations gets its statement', () => {
+  const failures = [{ verdict: 'violation', property: 'Two led', sentence: BUG_FIRST }];
+  expect(upgradeJob({ reasons: [], failures }).failures[0].statement).toBe('1 and 2.');
+});
+
+test('a wait that failed gets its clauses', () => {
+  const unavailable = [{ message: 'none served: node 1 looking' }];
+  const upgraded = upgradeRecording({ faults: [], events: new Map(), unavailable }, 1);
+  expect(upgraded.unavailable[0].clauses).toEqual(['none served', ': node 1 looking']);
+});
+
+test('an exit gets its ending and its last words', () => {
+  const exits = [{ reason: 'exit code 3; last words: a; b' }, { reason: 'Error: a; b' }];
+  expect(upgradeRecording({ faults: [], events: new Map(), exits }, 1).exits).toEqual([
+    { ...exits[0], ending: 'exit code 3', lastWords: 'a; b' },
+    exits[1],
+  ]);
+});
+
 test('a result that is no violation keeps its sentence, and a damaged one is left to its reader', () => {
   const stored = { verdict: 'unknown', sentence: BUG_FIRST, checks: [null], umpireVersion: '1' };
   expect(upgradeResult(stored)).toEqual({ ...stored, kind: 'run' });

@@ -18,7 +18,7 @@ test('the summary names the stops after damage, and the repair', () => {
     exits: [],
     events: new Map([[1, []]]),
   };
-  expect(checkServersLived(recording as unknown as Recording).summary).toMatch(
+  expect(checkServersLived(recording as unknown as Recording, 'server').summary).toMatch(
     /^server 1 stopped 2 times after damage.*undid the damage of server 1 \(once/,
   );
 });

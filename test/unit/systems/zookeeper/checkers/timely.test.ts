@@ -176,23 +176,23 @@ test("an exception in the log of one of Apache's servers is reported once, with 
 });
 
 test("one of Apache's servers that lost what it had acknowledged has a bug that is known", () => {
-  const named = (action: string, atMs: number, { zxid = '0x200000003', ...more } = {}): string => {
+  const named = (action: string, atMs: number, { zxid = '0x200000003', ...more } = {}) => {
     const rejected = { event: { from: 2, time: 9e9 }, refusals: [{ kind: 'lost-log' }] };
     const wires = { events: [{ message: 'ACK', from: 2, time: 5e9, zxid }] };
     const faults = [faultOf(atMs, 8000, { action, node: 2 })];
     return knownOnWire(
       rejected,
       simulated(cluster, faults, { wires, exceptions: new Map([[2, []]]), ...more }),
-    );
+    ).knownBugs;
   };
-  expect(named('kill', 7000)).toBe(' (ZOOKEEPER-4646, fixed in 3.9.2)');
-  expect(named('power-loss', 7000)).toBe(' (ZOOKEEPER-4646, fixed in 3.9.2)');
-  expect(named('pause', 7000)).toBe(' (ZOOKEEPER-4712, fixed in 3.9.3)');
-  expect(named('kill', 4000)).toBe(' (ZOOKEEPER-4712, fixed in 3.9.3)');
-  expect(named('kill', 7000, { exceptions: undefined })).toBe('');
+  expect(named('kill', 7000)).toEqual(['ZOOKEEPER-4646']);
+  expect(named('power-loss', 7000)).toEqual(['ZOOKEEPER-4646']);
+  expect(named('pause', 7000)).toEqual(['ZOOKEEPER-4712']);
+  expect(named('kill', 4000)).toEqual(['ZOOKEEPER-4712']);
+  expect(named('kill', 7000, { exceptions: undefined })).toBeUndefined();
   // It was not killed, but it had acknowledged what was not on its disk yet.
   const both = named('kill', 4000, { zxid: '0x200000000' });
-  expect(both).toMatch(/^ \(ZOOKEEPER-4712, .*\(ZOOKEEPER-4646, /);
+  expect(both).toEqual(['ZOOKEEPER-4712', 'ZOOKEEPER-4646']);
 });
 
 test.each([
@@ -200,7 +200,7 @@ test.each([
   ['COMMIT', ''],
 ])("a leader of Apache's that sends %s too early has the known bug '%s'", (message, known) => {
   const rejected = { event: { from: 2, message }, refusals: [{ kind: 'unsendable' }] };
-  expect(knownOnWire(rejected, { exceptions: new Map([[2, []]]) })).toBe(known);
+  expect(knownOnWire(rejected, { exceptions: new Map([[2, []]]) }).remark).toBe(known);
 });
 
 test('a client leaves no server because of a wrong message', () => {

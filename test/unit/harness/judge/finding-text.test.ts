@@ -7,8 +7,10 @@ import {
   transactionCheck,
 } from '../../../../src/api/checker.ts';
 import { violationsIn } from '../../../../src/checker/findings.ts';
+import { inClauses, withShortMessage } from '../../../../src/checker/wording.ts';
 import { checkServersLived } from '../../../../src/harness/judge/availability.ts';
-import { violationReasons } from '../../../../src/harness/judge/violation-text.ts';
+import { headlineOf, violationReasons } from '../../../../src/harness/judge/finding-text.ts';
+import { exitReason } from '../../../../src/harness/output/last-words.ts';
 import { checkerProperties } from '../../../../src/systems/zookeeper/properties.ts';
 
 const S = 1e9;
@@ -26,7 +28,7 @@ const violated = (checker, layer, anomaly) => ({
 
 const vote = violated('conformance', 'protocol', { message: 'a vote', time: 9 * S, nodes: [3] });
 const reasonsOf = (checks, faults = [], history = []) =>
-  violationReasons(violationsIn(checks), { history, faults });
+  violationReasons(violationsIn(checks), { history, faults }, 'server');
 
 test('the property comes first, then the faults, then what clients saw', () => {
   const faults = [
@@ -125,50 +127,64 @@ test('the sentence of a crash has the error and its place, and the story has the
   const frames = ['read (node:fs:1:2)', 'load (file:///srv/main.mjs:12:5)'];
   const reason = ['Error: boom', ...frames].join('\n    at ');
   const exits = [{ node: 2, time: S, code: 1, reason, isCrash: true }];
-  const result = checkServersLived({ exits, events: new Map(), history: [], faults: [] });
+  const result = checkServersLived({ exits, events: new Map(), history: [], faults: [] }, 'server');
   expect(reasonsOf([result])[0]).toBe(
     'Crash: server 2 crashed at 1.000 s: Error: boom (main.mjs:12)',
   );
   expect(result.anomalies[0].story).toHaveLength(3);
 });
 
+test.each([
+  ['exit code 3', 3, 'node 2 ended by itself with code 3 at 1.000 s: last words: a; b'],
+  ['signal SIGBUS', -1, 'node 2 crashed at 1.000 s: signal SIGBUS; last words: a; b'],
+])('an exit with %s names its code once', (ending, code, message) => {
+  const exits = [{ node: 2, time: S, code, ...exitReason(ending, ['a; b']), isCrash: code < 0 }];
+  const result = checkServersLived({ exits, events: new Map(), history: [], faults: [] }, 'node');
+  expect(result.anomalies[0].message).toBe(message);
+});
+
 const long = 'word '.repeat(30).trim();
+const BY_CODE = 'the checker conformance found “any” on node 3 at 9.000 s';
+
+function headlineWith(wording) {
+  const check = violated('conformance', 'protocol', { ...wording, time: 9 * S, nodes: [3] });
+  const { statement, detail } = headlineOf(violationsIn([check])[0], 'node');
+  return [statement, detail];
+}
 
 test.each([
-  ['a short message stays whole', 'x is 1: it should be 2', 'x is 1: it should be 2', undefined],
-  ['a second sentence is data', 'x is 1. Raise y', 'x is 1', 'Raise y'],
+  ['all, if they are short', ['x is 1', ': it should be 2'], 'x is 1: it should be 2', ''],
   [
-    'a state is data',
-    'server 3 is in another state: {"a":1}',
-    'server 3 is in another state',
-    '{"a":1}',
-  ],
-  [
-    'a quotation is not divided',
-    `server 3 said this "a. b": ${long}`,
-    'server 3 said this "a. b"',
-    long,
-  ],
-  [
-    'a long clause ends before a conjunction',
-    `server 3 voted for 2, but ${long}`,
-    'server 3 voted for 2',
+    'not a long one',
+    ['x is 1', ', and y is 2', `, but ${long}`],
+    'x is 1, and y is 2',
     `but ${long}`,
   ],
-  [
-    'a label says too little',
-    `x: ${long}`,
-    'the checker conformance found “any” on server 3 at 9.000 s',
-    `x: ${long}`,
-  ],
-])('the headline is one short sentence: %s', (_, message, first, detail) => {
-  const reasons = reasonsOf([
-    violated('conformance', 'protocol', { message, time: 9 * S, nodes: [3] }),
-  ]);
-  expect(reasons.slice(0, 2)).toEqual([
-    `ZAB protocol broken: ${first}`,
-    detail ?? 'no fault was injected in this run',
-  ]);
+  ['not one with a state', ['x has changed', ': {"a":1}'], 'x has changed', '{"a":1}'],
+  ['the code, if none fits', ['{"a":1}', ': x'], BY_CODE, '{"a":1}: x'],
+])('the headline has whole clauses: %s', (_, clauses, statement, detail) => {
+  expect(headlineWith(inClauses(...clauses))).toEqual([statement, detail]);
+});
+
+test.each([
+  ['is not cut at its punctuation', `x is 1. But: ${long}`, `x is 1. But: ${long}`, ''],
+  ['may have further lines', 'x is 1\n{ x: 1 }', 'x is 1', '{ x: 1 }'],
+  ['follows the code if it is too long', `${long}; ${long}`, BY_CODE, `${long}; ${long}`],
+])('a message without clauses %s', (_, message, statement, detail) => {
+  expect(headlineWith({ message })).toEqual([statement, detail]);
+});
+
+test('a check may extend or replace the message of another checker', () => {
+  const found = inClauses('x is 1', ', not 2');
+  const extended = { ...found, message: `${found.message}. ${long}` };
+  expect(headlineWith(extended)).toEqual(['x is 1, not 2', long]);
+  expect(headlineWith({ ...found, message: 'my words' })).toEqual(['my words', '']);
+});
+
+test('a shortened message keeps its first clause and loses the long one', () => {
+  const anomaly = withShortMessage(inClauses('x has changed', `: ${'y '.repeat(100_000)}`));
+  expect(anomaly.clauses).toEqual(['x has changed']);
+  expect(headlineWith(anomaly)[0]).toBe('x has changed');
 });
 
 test('a stale read names no fault from before its latest witness', () => {
