@@ -105,7 +105,7 @@ function* codeOfLarge(
 }
 
 function* sizeLimit(ensemble: Ensemble, see: Observations): Script<void> {
-  ensemble.world.serve('servers', (_, __, servers) => servers);
+  ensemble.externals.set('servers', (_, __, servers) => servers);
   const path = '/large';
   yield* ensemble.client().ask(zk.create(path));
   const fits = LARGEST_PACKET - SET_DATA_BYTES - path.length;

@@ -106,7 +106,7 @@ function* withPrograms(
   ensemble: Ensemble,
   script: (programs: Programs) => Script<void>,
 ): Script<void> {
-  ensemble.world.serve('servers', (_, __, servers) => servers);
+  ensemble.externals.set('servers', (_, __, servers) => servers);
   const servers = yield* ensemble.client().ask(zk.external('servers', null));
   const programs = new Programs(servers as readonly Host[]);
   try {

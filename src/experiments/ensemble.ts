@@ -11,11 +11,14 @@
  */
 
 import type { ProtocolEvent } from '../base/protocol-event.ts';
+import { all, perform, type Task } from '../base/task.ts';
 import { messageOf } from '../base/thrown.ts';
 import { ZkError } from '../client/core/program.ts';
 import type { SessionObservation } from '../client/core/session-observation.ts';
 import type { Injection, ProbeResult } from '../harness/interfaces/primitives.ts';
-import type { World, WorldClient } from '../harness/interfaces/world.ts';
+import type { Service, World, WorldClient } from '../harness/interfaces/world.ts';
+import { failureOf } from '../harness/interfaces/world-error.ts';
+import type { WireRecording } from '../harness/messages/wire-tap/wire-tap.ts';
 import type { Program, SessionView } from '../program/program.ts';
 
 type Resume = (value: unknown) => void;
@@ -63,6 +66,8 @@ export class Ensemble {
   readonly seed: string;
   /** In the order in which the harness received them. The events of one server are in that server's order. */
   readonly events: SeenEvent[] = [];
+  /** Answers the `external` calls of clients, by their target. A script may add more. */
+  readonly externals = new Map<string, Service>();
   #nextClient = 1;
 
   constructor(world: World, options: EnsembleOptions) {
@@ -72,7 +77,7 @@ export class Ensemble {
     this.tickMs = options.tickTimeMs;
     this.syncLimitMs = options.tickTimeMs * options.syncLimit;
     this.sessionTimeoutMs = options.sessionTimeoutMs;
-    world.onEvent((event) =>
+    world.on('protocol', (event) =>
       this.events.push({ atMs: this.nowMs(), event: event as ProtocolEvent }),
     );
   }
@@ -85,7 +90,7 @@ export class Ensemble {
   client(servers: readonly number[] = this.nodes, wish: ClientWish = {}): Actor {
     const id = this.#nextClient++;
     const { sessionTimeoutMs = this.sessionTimeoutMs, onNotified } = wish;
-    const client = this.world.openClient({
+    const client = this.world.connect({
       id,
       servers,
       sessionTimeoutMs,
@@ -103,7 +108,7 @@ export class Ensemble {
 
   *inject(...injections: readonly Injection[]): Script<void> {
     for (const injection of injections) {
-      const error = (yield (resume) => this.world.inject(injection, resume)) as string | undefined;
+      const error = yield* performed(failureOf(this.world.inject(injection)));
       if (error !== undefined) throw new ScriptError(`${injection.action}: ${error}`);
     }
   }
@@ -115,9 +120,8 @@ export class Ensemble {
   }
 
   *mode(node: number): Script<Mode> {
-    const result = (yield (resume) =>
-      this.world.probe({ probe: 'mode', node }, resume)) as ProbeResult;
-    return result.probe === 'mode' ? result.mode : 'unreachable';
+    const { mode } = yield* performed(this.world.probe({ probe: 'mode', node }));
+    return mode;
   }
 
   /** Asks repeatedly; returns false after `limitMs`. */
@@ -188,16 +192,20 @@ export class Ensemble {
     const { world } = this;
     const names = links.map((link) => link.join(' → ')).join(', ');
     yield* this.must(`the links ${names} are ${state}`, function* (): Script<boolean> {
-      const found: ProbeResult[] = [];
-      yield (resume) => {
-        for (const [from, to] of links) {
-          world.probe({ probe: 'link', from, to }, (result) => {
-            if (found.push(result) === links.length) resume(undefined);
-          });
-        }
-      };
-      return found.every((one) => one.probe === 'link' && one.state === state);
+      const probes = links.map(([from, to]) => world.probe({ probe: 'link', from, to }));
+      const found = yield* performed(all(probes));
+      return found.every((one) => one.state === state);
     });
+  }
+
+  /** All messages on the wires so far. */
+  wires(): WireRecording {
+    const { machines } = this.world;
+    const recording = 'wires' in machines ? machines.wires() : undefined;
+    if (recording === undefined || recording.dropped > 0) {
+      throw new ScriptError('the wires of this world are not read');
+    }
+    return recording;
   }
 
   /** The events that a server has reported since the given moment. */
@@ -316,6 +324,11 @@ export class Running<T> {
 function nameOf(error: unknown): string {
   if (error instanceof ZkError) return error.code;
   return messageOf(error);
+}
+
+/** A step of a script that waits for a task of the world. */
+function* performed<T>(task: Task<T>): Script<T> {
+  return (yield (resume) => perform(task, resume)) as T;
 }
 
 /** A step of a script that waits for a promise. Only worlds of real servers have such steps. */

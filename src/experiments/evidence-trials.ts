@@ -6,6 +6,7 @@
 
 import { pathToFileURL } from 'node:url';
 import type { EvidenceWorld, RecordedVerdict } from '../../spec/claims/index.ts';
+import { perform } from '../base/task.ts';
 import type { SourcePatch } from '../build/bundle.ts';
 import { planHash } from '../harness/plan/plan-hash.ts';
 import { bundleOnce } from '../harness/support/bundles.ts';
@@ -100,7 +101,9 @@ async function runForReal(
       ? new ProcessWorld({ ...plan, seed, system: await registryWithZooKeeperProcesses() })
       : await context.testbed.makeWorld(world, { ...plan, seed }, say);
   return await new Promise((resolve) => {
-    const interrupt = (): void => made.stop(() => resolve({ ok: false, error: 'interrupted' }));
+    const interrupt = (): void => {
+      perform(made.stop(), () => resolve({ ok: false, error: 'interrupted' }));
+    };
     context.signal.addEventListener('abort', interrupt, { once: true });
     runExperiment(experiment, plan, made, (ending) => {
       context.signal.removeEventListener('abort', interrupt);

@@ -6,15 +6,18 @@
 
 import type { EvidenceWorld } from '../../spec/claims/index.ts';
 import { tolerance } from '../../workloads/tolerance/workload.ts';
+import { perform, type Task, until } from '../base/task.ts';
 import { generatePlan } from '../harness/generate/generator.ts';
 import type { MakeServer } from '../harness/interfaces/system-capabilities.ts';
 import type { World } from '../harness/interfaces/world.ts';
+import { failureOf } from '../harness/interfaces/world-error.ts';
 import type { Plan } from '../harness/plan/plan.ts';
+import { collectExits } from '../harness/world/shared/listeners.ts';
 import { SimulationWorld } from '../harness/world/simulation/simulation-world.ts';
 import { registry } from '../systems/registry/system.ts';
 import { shortTicks } from '../systems/zookeeper/scenarios/tolerance.ts';
 import { zookeeper } from '../systems/zookeeper/system.ts';
-import { Ensemble, play, type Script } from './ensemble.ts';
+import { type Ending, Ensemble, play, type Script } from './ensemble.ts';
 import { Observations } from './observations.ts';
 import { registryWithZooKeeper } from './registry-with-zookeeper.ts';
 
@@ -85,22 +88,25 @@ export function runExperiment(
   const options = { nodes, tickTimeMs, syncLimit, sessionTimeoutMs, seed };
   const ensemble = new Ensemble(world, options);
   const seen = new Observations();
-  const end = (ending: ExperimentEnding): void => {
-    world.stop((_, error) => {
-      const crash = world.exits().find(({ isCrash }) => isCrash);
-      if (crash !== undefined) done({ ok: false, error: `server ${crash.node}: ${crash.reason}` });
-      else if (ending.ok && error !== undefined) done({ ok: false, error });
-      else done(ending);
-    });
-  };
+  const exits = collectExits(world);
   function* whole(): Script<void> {
     yield* ensemble.allServe();
     yield* experiment.script(ensemble, seen);
   }
-  world.start((error) => {
-    if (error !== undefined) end({ ok: false, error });
-    else play(whole(), (ending) => end({ ...ending, seen }));
-  });
+  function* startAndPlay(): Task<ExperimentEnding> {
+    const error = yield* failureOf(world.start({ externals: ensemble.externals }));
+    if (error !== undefined) return { ok: false, error };
+    const ending = yield* until<Ending>((resume) => play(whole(), resume));
+    return { ...ending, seen };
+  }
+  function* playAndStop(): Task<ExperimentEnding> {
+    const ending = yield* startAndPlay();
+    const { error } = yield* world.stop();
+    const crash = exits.find(({ isCrash }) => isCrash);
+    if (crash !== undefined) return { ok: false, error: `server ${crash.node}: ${crash.reason}` };
+    return ending.ok && error !== undefined ? { ok: false, error } : ending;
+  }
+  perform(playAndStop(), done);
 }
 
 function simulatedZooKeeper({ simulatedMaxRequestBytes }: Experiment): typeof zookeeper {

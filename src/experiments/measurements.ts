@@ -76,11 +76,7 @@ function processorUs(): number {
 
 /** Requests, replies and messages between servers, without heartbeats. */
 function messagesOf(ensemble: Ensemble): number {
-  const recording = ensemble.world.wires?.();
-  if (recording === undefined || recording.dropped > 0) {
-    throw new ScriptError('the wires of this world are not read');
-  }
-  return (recording as TapRecording).events.filter((event) => {
+  return (ensemble.wires() as TapRecording).events.filter((event) => {
     if (event.link === 'election' || event.message === 'opened') return false;
     const isPing = (event.message === 'request' || event.message === 'reply') && event.xid === -2;
     return !isPing && event.message !== 'closed';

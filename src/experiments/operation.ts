@@ -95,7 +95,7 @@ function isAlive(pid: number): boolean {
 
 /** A client of the harness reads what the commands wrote, and writes what they read. */
 function* basicCommands(ensemble: Ensemble, see: Observations): Script<void> {
-  ensemble.world.serve('servers', (_, __, servers) => servers);
+  ensemble.externals.set('servers', (_, __, servers) => servers);
   /** Commands may take longer than a session without requests lives, so each question has a session of its own. */
   const ask = function* <T>(program: Program<T>): Script<T> {
     const client = ensemble.client();

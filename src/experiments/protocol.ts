@@ -325,11 +325,7 @@ function* startOfBroadcast(ensemble: Ensemble, see: Observations): Script<void> 
 }
 
 function wiresOf(ensemble: Ensemble): readonly TapEvent[] {
-  const recording = ensemble.world.wires?.();
-  if (recording === undefined || recording.dropped > 0) {
-    throw new ScriptError('the wires of this world are not read');
-  }
-  return (recording as TapRecording).events;
+  return (ensemble.wires() as TapRecording).events;
 }
 
 export const protocolExperiments: readonly Experiment[] = [

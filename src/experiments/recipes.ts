@@ -40,7 +40,7 @@ class Stores {
 function* pausedHolder(ensemble: Ensemble, see: Observations): Script<void> {
   const stores = new Stores();
   for (const kind of ['plain', 'fenced'] as const) {
-    ensemble.world.serve(kind, (value) => stores.write(kind, value as StoreWrite));
+    ensemble.externals.set(kind, (value) => stores.write(kind, value as StoreWrite));
   }
   const write = (kind: string, { fence }: HeldLock, by: string): Program<unknown> =>
     zk.external(kind, { fence: fence.toString(), by });
@@ -181,7 +181,7 @@ function* coordination(ensemble: Ensemble, see: Observations): Script<void> {
 /** One service hangs and one crashes. Only their clients check whether they work. */
 function* faultyServices(ensemble: Ensemble, see: Observations): Script<void> {
   const lives = { stuck: true, crashed: true };
-  ensemble.world.serve('stuck', () => (lives.stuck ? 'works' : undefined));
+  ensemble.externals.set('stuck', () => (lives.stuck ? 'works' : undefined));
   const viewer = ensemble.client();
   yield* viewer.ask(zk.create('/services'));
   const providers = { stuck: ensemble.client(), crashed: ensemble.client() };

@@ -19,10 +19,12 @@ import { toText, zk } from '../client/core/zk.ts';
 import { HistoryRecorder } from '../harness/history/history.ts';
 import type { Ending } from '../harness/history/outcome.ts';
 import type { OperationResult } from '../harness/interfaces/workload.ts';
-import type { WorldClient } from '../harness/interfaces/world.ts';
+import type { Injection, ServerExit, Service, WorldClient } from '../harness/interfaces/world.ts';
+import { failureOf } from '../harness/interfaces/world-error.ts';
 import { type Endpoint, MessageRecorder } from '../harness/messages/message-trace.ts';
 import type { Plan, PlanOperation } from '../harness/plan/plan.ts';
 import { ClientRunner, type RunContext } from '../harness/run/client-runner.ts';
+import { collectExits } from '../harness/world/shared/listeners.ts';
 import { SimulationWorld } from '../harness/world/simulation/simulation-world.ts';
 import { QuorumVerifier } from '../server/core/quorum/quorum-verifier.ts';
 import { zookeeperNodes } from '../systems/zookeeper/nodes/nodes.ts';
@@ -80,6 +82,7 @@ export class Match {
   /** The servers' own rule of what a majority is. */
   readonly #quorums: QuorumVerifier;
   readonly #world: SimulationWorld;
+  readonly #exits: readonly ServerExit[];
   readonly #recorder: HistoryRecorder;
   readonly #context: RunContext;
   /** By client. */
@@ -138,15 +141,17 @@ export class Match {
     this.#quorums = new QuorumVerifier(voters);
     this.apart.add(0, []);
     this.clients.add(0, { cut: [], paused: [] });
-    this.#world.onEvent((event) => this.#happened(event));
+    this.#exits = collectExits(this.#world);
+    this.#world.on('protocol', (event) => this.#happened(event));
+    const externals = new Map<string, Service>();
     if (lock !== undefined) {
-      this.#world.serve(STORE, (token, client) => {
+      externals.set(STORE, (token, client) => {
         const value = lock.write(client, `${token}`);
         this.#recorder.add({ process: client, client, type: 'ok', f: 'store', value });
         return value.isAccepted;
       });
     }
-    this.#world.start(() => undefined);
+    perform(this.#world.start({ externals }), () => {});
   }
 
   get nowUs(): number {
@@ -244,7 +249,7 @@ export class Match {
     const failure = this.#world.drive(() => false, untilUs);
     if (failure !== undefined) throw new Error(failure);
     this.#nowUs = untilUs;
-    this.ensemble.ended(this.#world.exits());
+    this.ensemble.ended(this.#exits);
   }
 
   #act(act: Act): void {
@@ -268,7 +273,7 @@ export class Match {
         return;
       case 'set-clock': {
         const { node, offsetMs } = act;
-        this.#world.inject({ action: 'set-clock', node, offsetMs }, () => undefined);
+        this.#inject({ action: 'set-clock', node, offsetMs });
         this.ensemble.setClock(node, offsetMs, this.#clockUs());
         this.#note({ kind: 'set-clock', node, offsetMs });
         return;
@@ -277,11 +282,16 @@ export class Match {
         const { node } = act;
         this.#note({ kind: act.do, node, wasLeading: this.ensemble.isLeading(node) });
         const action = act.do === 'lose-power' ? 'power-loss' : act.do;
-        this.#world.inject({ action, node }, () => {
+        // A server may have crashed just before the act. It is then down, whether the act fails or not.
+        perform(failureOf(this.#world.inject({ action, node })), () => {
           this.ensemble.changeLife(node, act.do, this.#clockUs());
         });
       }
     }
+  }
+
+  #inject(injection: Injection): void {
+    perform(this.#world.inject(injection), () => {});
   }
 
   #cut(apart: readonly number[]): void {
@@ -291,7 +301,7 @@ export class Match {
         const wasCut = before.includes(from) !== before.includes(to);
         const isCut = apart.includes(from) !== apart.includes(to);
         if (wasCut === isCut) continue;
-        this.#world.inject({ action: isCut ? 'cut' : 'join', from, to }, () => undefined);
+        this.#inject({ action: isCut ? 'cut' : 'join', from, to });
       }
     }
     this.apart.add(this.#clockUs(), apart);
@@ -315,11 +325,11 @@ export class Match {
         cut = without(cut);
         break;
       case 'pause-client':
-        this.#world.inject({ action: 'pause', client }, () => undefined);
+        this.#inject({ action: 'pause', client });
         paused = [...without(paused), client];
         break;
       case 'resume-client':
-        this.#world.inject({ action: 'resume', client }, () => undefined);
+        this.#inject({ action: 'resume', client });
         paused = without(paused);
         break;
     }
@@ -338,7 +348,7 @@ export class Match {
   #setUp(leader: number): void {
     const { nodes } = this.options;
     this.#preparing?.drop();
-    const client = this.#world.openClient({
+    const client = this.#world.connect({
       id: 0,
       servers: [leader],
       sessionTimeoutMs: SESSION_TIMEOUT_MS,

@@ -62,7 +62,7 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
         ok: true,
         value: { data: new Uint8Array([1]), server: 2 },
       });
-      expect(rig.world.exits()).toEqual([]);
+      expect(rig.exits).toEqual([]);
     } finally {
       const files = await rig.stop();
       expect([...files.keys()]).toEqual(rigSids);

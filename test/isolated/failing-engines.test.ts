@@ -6,6 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { World } from '../../src/harness/interfaces/world.ts';
+import { failureOf } from '../../src/harness/interfaces/world-error.ts';
+import { promised } from '../../src/harness/support/promised.ts';
+import { collectExits } from '../../src/harness/world/shared/listeners.ts';
 import type { WorldPlan } from '../../src/jobs/engine/testbed.ts';
 import { makeZooKeeperEngine } from '../../src/systems/zookeeper/engine.ts';
 import type * as RealWorlds from '../../src/systems/zookeeper/hosts/real-worlds.ts';
@@ -52,9 +55,8 @@ async function hostWith(quirks: Quirks, timeoutMs = ''): Promise<Host> {
   };
 }
 
-const start = (world: World): Promise<string | undefined> =>
-  new Promise((done) => world.start(done));
-const stop = (world: World): Promise<unknown> => new Promise((done) => world.stop(done));
+const start = (world: World): Promise<string | undefined> => promised(failureOf(world.start()));
+const stop = (world: World): Promise<unknown> => promised(world.stop());
 
 test('worlds that are made together share one pull, one build of each image and one trial', async () => {
   const { engine, why, makeWorld } = await hostWith({ lacksImages: true });
@@ -162,8 +164,9 @@ test('a user who insists on containers gets advice', async () => {
 test('a world whose server never ran reports that, and stops', async () => {
   const { engine, makeWorld } = await hostWith({ fails: /umpire-\w+-2.(start|kill)/ });
   const world = await makeWorld();
+  const exits = collectExits(world);
   expect(await start(world)).toMatch(/out of order/);
   await stop(world);
   expect([...engine.containers.keys()]).toEqual([]);
-  expect(world.exits()).toEqual([]);
+  expect(exits).toEqual([]);
 });

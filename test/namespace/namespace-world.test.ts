@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import type { NodeProgram } from '../../src/harness/interfaces/node-program.ts';
 import type { System } from '../../src/harness/interfaces/system.ts';
+import { promised } from '../../src/harness/support/promised.ts';
 import { NamespaceNetwork } from '../../src/harness/world/namespace/namespace-network.ts';
 import { NamespaceWorld } from '../../src/harness/world/namespace/namespace-world.ts';
 import { processState } from '../../src/harness/world/real/process-state.ts';
@@ -159,47 +160,49 @@ describe('a node', () => {
 
   async function withWorld(
     program: NodeProgram,
-    work: (world: NamespaceWorld) => Promise<void>,
+    work: (lines: readonly string[], world: NamespaceWorld) => Promise<void>,
   ): Promise<void> {
     const cluster = { ...rigCluster, nodes: 1 };
     const world = new NamespaceWorld({ cluster, seed: '5eed', system: systemOf(program) });
+    const lines: string[] = [];
+    world.on('output', ({ line }) => lines.push(line));
     try {
-      expect(await new Promise((started) => world.start(started))).toBeUndefined();
-      await work(world);
+      await promised(world.start());
+      await work(lines, world);
     } finally {
-      await new Promise((stopped) => world.stop(stopped));
+      await promised(world.stop());
     }
   }
 
   test('is paused and killed with all its processes, also those that left its group', async () => {
     const script = 'echo WARN $$ >&2; setsid sh -c "echo WARN \\$\\$ >&2; sleep 60; true" & wait';
-    await withWorld({ command: ['sh', '-c', script] }, async (world) => {
-      await until('both have said their pids', async () => world.logs(1).length === 2);
-      const pids = world.logs(1).map((line) => Number(line.replace('WARN ', '')));
+    await withWorld({ command: ['sh', '-c', script] }, async (lines, world) => {
+      await until('both have said their pids', async () => lines.length === 2);
+      const pids = lines.map((line) => Number(line.replace('WARN ', '')));
       const inject = (action: 'pause' | 'resume' | 'kill') =>
-        new Promise((done) => world.inject({ action, node: 1 }, done));
-      expect(await inject('pause')).toBeUndefined();
+        promised(world.inject({ action, node: 1 }));
+      await inject('pause');
       expect(pids.map((pid) => processState(pid))).toEqual(['paused', 'paused']);
-      expect(await inject('resume')).toBeUndefined();
+      await inject('resume');
       expect(pids.map((pid) => processState(pid))).toEqual(['running', 'running']);
-      expect(await inject('kill')).toBeUndefined();
+      await inject('kill');
       expect(pids.map((pid) => processState(pid))).toEqual(['dead', 'dead']);
     });
   });
 
   test('has no library preloaded where its clock cannot be moved', async () => {
     const command = ['sh', '-c', 'echo "WARN $LD_PRELOAD." >&2; sleep 60'];
-    await withWorld({ command }, async (world) => {
-      await until('it has said its environment', async () => world.logs(1).length === 1);
-      expect(world.logs(1)).toEqual(['WARN .']);
+    await withWorld({ command }, async (lines) => {
+      await until('it has said its environment', async () => lines.length === 1);
+      expect(lines).toEqual(['WARN .']);
     });
   });
 
   test('that refuses to run as root runs as an ordinary user, and owns its files', async () => {
     const script = 'echo "WARN $(id -u) $(stat -c %u data)" >&2; sleep 60';
-    await withWorld({ command: ['sh', '-c', script], refusesRoot: true }, async (world) => {
-      await until('it has said its user', async () => world.logs(1).length === 1);
-      expect(world.logs(1)).toEqual(['WARN 65534 65534']);
+    await withWorld({ command: ['sh', '-c', script], refusesRoot: true }, async (lines) => {
+      await until('it has said its user', async () => lines.length === 1);
+      expect(lines).toEqual(['WARN 65534 65534']);
     });
   });
 
@@ -213,9 +216,9 @@ describe('a node', () => {
       '-c',
       `${initdb} --no-sync -D data/pg >&2 && echo WARN done >&2; sleep 60`,
     ];
-    await withWorld({ command, refusesRoot: true }, async (world) => {
+    await withWorld({ command, refusesRoot: true }, async (lines) => {
       await until('a database has been made', async () =>
-        world.logs(1).some((line) => line === 'WARN done'),
+        lines.some((line) => line === 'WARN done'),
       );
     });
   });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { zk } from '../../src/client/core/zk.ts';
 import type { System } from '../../src/harness/interfaces/system.ts';
+import { promised } from '../../src/harness/support/promised.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { faketimeClock } from '../../src/harness/world/real/clock-fault.ts';
 import { nodeClock } from '../../src/harness/world/real/node-clock.ts';
@@ -72,7 +73,7 @@ test('offset and rate outlast a restart, reach the data, and heal', async () => 
       isRight((await rig.probe({ probe: 'clock', node: 1 })).wallOffsetMs),
     );
   try {
-    expect(await new Promise((started) => rig.world.start(started))).toBeUndefined();
+    await promised(rig.world.start());
     await rig.inject({ action: 'set-clock', node: 1, offsetMs: -2 * DAY_MS, ratePerMille: 10_000 });
     await awaitOffset((offsetMs) => offsetMs < -DAY_MS);
     await rig.inject({ action: 'kill', node: 1 });

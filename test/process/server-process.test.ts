@@ -13,7 +13,7 @@ const pass = (ms: number): Promise<void> => new Promise((passed) => setTimeout(p
 test('the signal that kills one life of a server never reaches the next one', async () => {
   const exits: unknown[] = [];
   const server = new ServerProcess({
-    ...{ sid: 1, directory: folder, clientHost: '127.0.0.1', clientPort: 1, system: zookeeper },
+    ...{ node: 1, directory: folder, clientHost: '127.0.0.1', clientPort: 1, system: zookeeper },
     program: { command: ['sleep', '60'] },
     onExit: (exit) => exits.push(exit),
   });

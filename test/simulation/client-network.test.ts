@@ -1,5 +1,6 @@
 /** The probe that verifies how a client's network is. */
 import { expect, test } from 'vitest';
+import { perform } from '../../src/base/task.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -12,11 +13,11 @@ test('a network that fails for moments is seen as such, also if a new process re
   });
   const world = new SimulationWorld({ plan, system: zookeeper });
   const open = (label: string) =>
-    world.openClient({ id: 1, servers: [1], sessionTimeoutMs: 4000, label });
+    world.connect({ id: 1, servers: [1], sessionTimeoutMs: 4000, label });
   const probe = (meanwhile = (): unknown => undefined): string => {
     let seen = '';
-    world.probe({ probe: 'network', client: 1 }, (result) => {
-      if (result.probe === 'network') seen = result.state;
+    perform(world.probe({ probe: 'network', client: 1 }), ({ state }) => {
+      seen = state;
     });
     meanwhile();
     world.drive(() => seen !== '');
@@ -24,8 +25,8 @@ test('a network that fails for moments is seen as such, also if a new process re
   };
   // No server runs, so the client sends nothing that would lose its connection again.
   open('first');
-  world.inject({ action: 'disconnect', client: 1, everyMs: 400 }, () => {});
+  perform(world.inject({ action: 'disconnect', client: 1, everyMs: 400 }), () => {});
   expect(probe(() => open('second'))).toBe('unstable');
-  world.inject({ action: 'connect', client: 1 }, () => {});
+  perform(world.inject({ action: 'connect', client: 1 }), () => {});
   expect(probe()).toBe('open');
 });

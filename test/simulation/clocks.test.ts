@@ -6,6 +6,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../src/base/prng.ts';
+import { perform } from '../../src/base/task.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { MakeServer } from '../../src/harness/interfaces/system-capabilities.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
@@ -38,7 +39,7 @@ function withWrongClocks(nodes: number, seed: string): (world: World) => World {
     const jump = (node: number): void => {
       const offsetMs = prng.pick([1, -1]) * prng.pick([100, 60_000, 3_600_000, 100_000_000]);
       const ratePerMille = prng.pick([100, 1000, 3000]);
-      world.inject({ action: 'set-clock', node, offsetMs, ratePerMille }, () => {});
+      perform(world.inject({ action: 'set-clock', node, offsetMs, ratePerMille }), () => {});
       world.schedule(prng.int(30, 2000), () => jump(node));
     };
     for (let node = 1; node <= nodes; node++) jump(node);

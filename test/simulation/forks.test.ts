@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { generatePlan, type PlanOptions } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
-import type { World } from '../../src/harness/interfaces/world.ts';
+import type { DrivenWorld, World } from '../../src/harness/interfaces/world.ts';
 import type { Fork } from '../../src/harness/plan/fork.ts';
 import type { Plan, PlanFault } from '../../src/harness/plan/plan.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
@@ -26,7 +26,7 @@ function run(plan: Plan, workload: Workload, forks: readonly Fork[] = [], hashAt
   let hash: string | null = null;
   const wrap = (world: World): World => {
     world.schedule(hashAtNs / 1e6, () => {
-      hash = world.traceHash();
+      hash = (world as DrivenWorld).machines.fingerprint().traceHash;
     });
     return world;
   };

@@ -81,15 +81,17 @@ function meetingAfter(delaysMs) {
   return (world) => {
     const inject = world.inject.bind(world);
     let metNs = 0;
+    const disks = {
+      beginWorkload() {},
+      survivorsOfErrors: () => [],
+      whyUnmet: () => (world.nowNs() < metNs ? 'no write' : undefined),
+    };
     return Object.assign(world, {
-      inject(injection, done) {
+      inject(injection) {
         if (injection.action === 'fail-disk') metNs = world.nowNs() + delaysMs.shift() * 1e6;
-        inject(injection, done);
+        return inject(injection);
       },
-      disks: {
-        ...{ beginWorkload() {}, onEvent() {}, survivorsOfErrors: () => [] },
-        whyUnmet: () => (world.nowNs() < metNs ? 'no write' : undefined),
-      },
+      machines: { ...world.machines, kind: 'real', disks },
     });
   };
 }

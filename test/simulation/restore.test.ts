@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { CommandAnswer } from '../../src/base/server-core.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { operatorOf } from '../../src/harness/interfaces/machines.ts';
 import type { Drill } from '../../src/harness/interfaces/system-capabilities.ts';
 import type { Injection, World } from '../../src/harness/interfaces/world.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
@@ -70,10 +71,10 @@ function* dataOn(world: World, node: number): Task<string> {
 function* backupWith(world: World, data: string): Task<Uint8Array> {
   yield* call(world, 1, () => zk.setData('/', data));
   const answer = yield* until<CommandAnswer>((done) =>
-    world.operator.command(1, 'snapshot', undefined, done),
+    operatorOf(world).command(1, 'snapshot', undefined, done),
   );
   if (!answer.ok) throw new Error(answer.reason);
-  return world.operator.files(1).get(answer.values.path.replace('/data/', ''));
+  return operatorOf(world).files(1).get(answer.values.path.replace('/data/', ''));
 }
 
 /** Gives all these servers their files at the same time. */
@@ -85,7 +86,7 @@ function restore(
     const answers: CommandAnswer[] = [];
     let open = uploads.length;
     for (const [index, [node, file]] of uploads.entries()) {
-      world.operator.command(node, 'restore', file, (answer) => {
+      operatorOf(world).command(node, 'restore', file, (answer) => {
         answers[index] = answer;
         if (--open === 0) done(answers);
       });
@@ -94,7 +95,7 @@ function restore(
 }
 
 function* inject(world: World, ...injections: Injection[]): Task<void> {
-  for (const injection of injections) yield* until((done) => world.inject(injection, done));
+  for (const injection of injections) yield* world.inject(injection);
 }
 
 test.each([1, 3])('the others have the data if server %i fails right after its answer', (node) => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sleep } from '../../src/base/task.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
@@ -130,11 +131,7 @@ describe('a harness that cannot be trusted says so', () => {
   const doingNothing = (world: World): World =>
     new Proxy(world, {
       get(target, name) {
-        if (name === 'inject') {
-          return (_: unknown, done: () => void) => {
-            target.schedule(0, done);
-          };
-        }
+        if (name === 'inject') return () => sleep(target, 0);
         const value: unknown = Reflect.get(target, name, target);
         return typeof value === 'function' ? value.bind(target) : value;
       },

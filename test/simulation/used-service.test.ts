@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { zookeeper } from '../../src/api/services.ts';
 import { RandomStreams } from '../../src/base/prng.ts';
-import { perform } from '../../src/base/task.ts';
+import { now, perform } from '../../src/base/task.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { HistoryRecorder } from '../../src/harness/history/history.ts';
 import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
@@ -60,11 +60,12 @@ function strike(kind: string, node = 1, isInert = false) {
   client.run(zk.sync('/'), () => {});
 
   const world = {
-    used,
+    services: used,
+    machines: { kind: 'programs' },
     nowNs: () => queue.nowUs * 1000,
     schedule: (ms: number, action: () => void) => queue.after(Math.round(ms * 1000), action),
-    onEvent() {},
-    exits: () => [],
+    on() {},
+    probe: () => now({ counts: new Map() }),
   } as unknown as World;
   const params = { delayMs: 200, mode: 'leader' };
   const fault = {

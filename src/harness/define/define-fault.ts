@@ -1,4 +1,6 @@
 /** Describes a fault by async functions. It is drawn into plans as data, so it is replayed and shrunk like the others. */
+
+import { assert } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import { settled, sleep, start, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -162,9 +164,11 @@ function checkName(name: string): void {
 }
 
 function strikeOf({ victims: ids, params }: FaultContext, site: FaultSite): Strike {
-  const all = (site.world.addresses?.() ?? []).map(
-    ({ node: id, host, ports, dial }): Node => ({ id, host, ports, dial }),
-  );
+  const { machines } = site.world;
+  assert(machines.kind === 'real', 'a fault with async steps runs on real machines');
+  const all = machines
+    .addresses()
+    .map(({ node: id, host, ports, dial }): Node => ({ id, host, ports, dial }));
   const victims = ids.flatMap((id) => all.filter((node) => node.id === id));
   const change = (node: Node, act: (id: number) => Task): Promise<void> =>
     new Promise((changed, failed) => {

@@ -2,8 +2,8 @@
 
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
+import type { DiskEvent } from '../interfaces/machines.ts';
 import type { Searched } from '../interfaces/search.ts';
-import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
 import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';

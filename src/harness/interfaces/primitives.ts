@@ -1,6 +1,6 @@
 /**
  * The primitives from which faults are made: their actions, their probes, and one row for each. A world lists the ones that it
- * supports, with their steps: see listing-world.ts.
+ * supports, with their steps: see base-world.ts.
  */
 import type { NodeBreaks } from './breaks.ts';
 
@@ -9,7 +9,7 @@ interface ClientParty {
   readonly client: number;
   readonly node?: undefined;
 }
-/** A server by its sid, or a client. */
+/** A node by its number, or a client. */
 export type Party = { readonly node: number } | ClientParty;
 
 /** An action that applies or undoes a primitive. The nemesis composes its kinds of faults from these. */

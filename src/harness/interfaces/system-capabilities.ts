@@ -12,13 +12,13 @@ import type { DecodeWire } from '../messages/wire-tap/wire-tap.ts';
 import type { ClusterSpec, Plan } from '../plan/plan.ts';
 import type { Evidence, SessionRecord } from './evidence.ts';
 import type { FaultKind } from './fault-kind.ts';
+import type { DurableFiles } from './machines.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { Scenario } from './scenario.ts';
 import type { SystemTraits } from './traits.ts';
 import type { UsedService } from './used-service.ts';
 import type { ClientObserver, DrivenWorld, ServerFiles, World } from './world.ts';
-import type { DurableFiles } from './world-capabilities.ts';
 
 /** How nodes run as processes or in containers. Without `program` or `compose` a system is only simulated. */
 export interface RealNodes {

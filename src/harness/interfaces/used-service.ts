@@ -7,7 +7,7 @@ import type { WorldName } from './world.ts';
 /** A value of `uses` in `defineSystem`. `Access` is what a node needs to reach it, and `Controls` what a script gets. */
 export interface UsedService<Access = unknown, Controls = unknown>
   extends ServiceStarter<Access, Controls> {
-  /** Its faults, whose names begin with its name in `uses`. Their steps get the running service from `World.used`. */
+  /** Its faults, whose names begin with its name in `uses`. Their steps get the running service from `World.services`. */
   faults(name: string): readonly FaultKind[];
   /** Why it cannot run in this world, or undefined if it can. */
   whyNotIn?(world: WorldName): string | undefined;

@@ -1,18 +1,18 @@
 /**
- * A world runs one ensemble and its clients. Everything is callback-based and never awaited, so that the
- * simulation stays synchronous; the process world calls back from its event loop. Callbacks are never
- * called re-entrantly from within the method that takes them.
+ * A world runs the nodes and the clients of one run. Whatever takes time is a task, so a simulation stays synchronous, and
+ * the same harness runs on real timers and sockets.
  */
 
 import type { TracedEvent } from '../../base/server-core.ts';
+import type { Cancellable, Task } from '../../base/task.ts';
 import type { Host, Program, ProgramOutcome, SessionView } from '../../program/program.ts';
-import type { Injection, Probe, ProbeResult } from './primitives.ts';
-import type {
-  WithRealNodes,
-  WithSimulation,
-  WorldFaults,
-  WorldReports,
-} from './world-capabilities.ts';
+import type { WireRecording } from '../messages/wire-tap/wire-tap.ts';
+import type { Assertion } from '../output/assertion-line.ts';
+import type { LogRecord } from '../output/log-record.ts';
+import type { DiskEvent, Fingerprint, Machines, SimulatedMachines } from './machines.ts';
+import type { Injection, Support } from './primitives.ts';
+import type { AnswerTo, Question } from './questions.ts';
+import type { UsedServices } from './used-services.ts';
 
 export type WorldName = 'simulation' | 'process' | 'namespace' | 'container' | 'running';
 
@@ -25,35 +25,81 @@ export type {
   ProbeResult,
 } from './primitives.ts';
 
-/** The place where the nodes and the clients of one run live. All that it inherits is optional, apart from `missing`. */
-export interface World extends WorldFaults, WithRealNodes, WithSimulation, WorldReports {
+export interface World {
   readonly name: WorldName;
+  /** What the nodes run on, with the controls that only this kind of machine has. */
+  readonly machines: Machines;
+  /** The primitives that `inject` supports, and the reasons why it lacks the others. */
+  readonly primitives: Support;
+  /** The services of `System.uses`. Undefined in a world that cannot start any. */
+  readonly services: UsedServices | undefined;
   /** Nanoseconds since the world began, monotonic, a safe integer. */
   nowNs(): number;
   /** Calls back once after `delayMs`. */
-  schedule(delayMs: number, action: () => void): { cancel(): void };
-  /** Starts every node. It does not wait for a leader. */
-  start(done: (error?: string) => void): void;
+  schedule(delayMs: number, action: () => void): Cancellable;
+  /** Starts every node, without waiting for a leader. Throws a WorldError if that fails. */
+  start(preparation?: Preparation): Task;
   /** Connects a client. Its clock is `nowNs`, so the times at which clients believe something can be compared. */
-  openClient(spec: ClientSpec): WorldClient;
-  /** Answers the `external` calls of programs to this target. */
-  serve(target: string, answer: Service): void;
-  /** Carries out one step of a fault or of a heal, such as a kill or a cut. */
-  inject(injection: Injection, done: (error?: string) => void): void;
-  /** Observes a node or a link, to verify a fault or a heal. */
-  probe(probe: Probe, done: (result: ProbeResult) => void): void;
-  /** The listener gets each protocol step that a node reports. */
-  onEvent(listener: (event: TracedEvent) => void): void;
-  /** The last lines that a node logged at `warn` or above, oldest first. */
-  logs(node: number): readonly string[];
-  /** The nodes that have ended by themselves so far, in order. */
-  exits(): readonly ServerExit[];
-  /** The longest stall of the harness itself since the last call. A run that stalled blames no node. It is 0 in simulation. */
-  takeLagMs(): number;
-  /** A hash of everything that has happened in a simulation, in hex. It is null in other worlds. */
-  traceHash(): string | null;
-  /** Kills every node, and returns their files. Nothing runs afterwards. After an error, some files may be missing. */
-  stop(done: (files: ReadonlyMap<number, ServerFiles>, error?: string) => void): void;
+  connect(spec: ClientSpec): WorldClient;
+  /** Carries out one step of a fault or of a heal, such as a kill or a cut. Throws a WorldError if that fails. */
+  inject(injection: Injection): Task;
+  /** Observes a node, a link or the whole cluster, for example to verify a fault or a heal. */
+  probe<Asked extends Question>(question: Asked): Task<AnswerTo<Asked>>;
+  /** Adds a listener for one type of event. It gets only later events, so add it before `start`. */
+  on<Type extends keyof WorldEvents>(
+    type: Type,
+    listener: (event: WorldEvents[Type]) => void,
+  ): void;
+  /** Kills every node, and returns what is left of the run. Nothing runs afterwards. */
+  stop(): Task<Remains>;
+}
+
+/** A world in which time passes only while its machines are driven. */
+export interface DrivenWorld extends World {
+  readonly machines: SimulatedMachines;
+}
+
+/** What a world has to know before its nodes start. */
+export interface Preparation {
+  /** The actions that the run will inject. Some of them need preparation, such as a mounted disk. */
+  readonly actions?: readonly Injection['action'][];
+  /** Answers the `external` calls of client programs. The world looks up the target at each call. */
+  readonly externals?: ReadonlyMap<string, Service> | undefined;
+  /** `stop` moves the directory of each real node N to `filesFolder/N`, unless it returns the node's files. */
+  readonly filesFolder?: string | undefined;
+}
+
+/** The types of events, each with the value that its listeners get. */
+export interface WorldEvents {
+  /** A node has reported a step of its protocol. */
+  readonly protocol: TracedEvent;
+  /** The log of a node that reports no events shows a step of its protocol: see `System.loggedSteps`. */
+  readonly 'logged-step': { readonly node: number; readonly act: string };
+  /** A simulated core has logged something. */
+  readonly log: LogRecord;
+  /** A program has printed a line. For a service or a client program, `source` is its name and `node` is `CLIENTS`. */
+  readonly output: { readonly node: number; readonly line: string; readonly source?: string };
+  /** A real program has written an assertion to its file. */
+  readonly assertion: { readonly node: number; readonly assertion: Assertion };
+  readonly exit: ServerExit;
+  readonly disk: DiskEvent;
+  /** A mistake that belongs to no operation, such as a client that crashes. The run goes on, but it proves nothing. */
+  readonly problem: string;
+  /** The reason why the run cannot go on, such as a node that does not speak its protocol. It comes at most once. */
+  readonly broken: string;
+}
+
+/** What can be read when a world has stopped. */
+export interface Remains extends Fingerprint {
+  readonly files: ReadonlyMap<number, ServerFiles>;
+  /** For each node that was started: the last lines that it logged at `warn` or above, oldest first. */
+  readonly logs: ReadonlyMap<number, readonly string[]>;
+  /** All that simulated cores have logged. */
+  readonly logRecords?: readonly LogRecord[];
+  /** The messages on the wires, if this world taps them. */
+  readonly wires?: WireRecording | undefined;
+  /** Why the world could not be stopped completely. Some files may then be missing. */
+  readonly error?: string | undefined;
 }
 
 export interface WorldClient {
@@ -105,14 +151,6 @@ export type ServerFiles = ReadonlyMap<string, Uint8Array>;
 /** In simulation, `ServerFiles` also has the last removed file of each name, behind this prefix. */
 export const REMOVED_FILES = '.removed/';
 
-/** A world in which time passes only while it is driven. */
-export interface DrivenWorld extends World {
-  /** Lets time pass until `isDone`. Returns undefined when it is; otherwise why time cannot go on. */
-  drive(isDone: () => boolean): string | undefined;
-  /** `drive` may be called again after it has returned. The harness then ends a step that does not return. */
-  readonly isResumable?: true;
-}
-
 /** Receives everything that a client reports about its session. */
 export type ClientObserver = (observation: unknown) => void;
 
@@ -123,4 +161,6 @@ export type ClientObserver = (observation: unknown) => void;
 export type Service = (value: unknown, client: number, servers: readonly Host[]) => unknown;
 
 /** The properties of a world that say which faults it can inject. */
-export type Abilities = Pick<World, 'name' | 'primitives' | 'addresses' | 'operator'>;
+export interface Abilities extends Pick<World, 'name' | 'primitives'> {
+  readonly machines: Pick<Machines, 'kind'>;
+}

@@ -1,7 +1,7 @@
 /** What a verdict has to say about disk faults beside its findings: excused ends, and the harness's help. */
 import type { NodeWord } from '../../base/node-word.ts';
 import { factsOf } from '../facts/facts.ts';
-import type { DiskEvent } from '../interfaces/world-capabilities.ts';
+import type { DiskEvent } from '../interfaces/machines.ts';
 import type { Recording } from '../recording/recording.ts';
 
 type Run = Pick<Recording, 'history' | 'faults'>;

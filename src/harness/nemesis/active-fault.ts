@@ -13,6 +13,7 @@ import type {
   HeldInjection,
 } from '../interfaces/fault-kind.ts';
 import { hasCondition, minNodesOf } from '../interfaces/fault-kind.ts';
+import { disksOf } from '../interfaces/machines.ts';
 import { type Expectation, nameOf, rowOf } from '../interfaces/primitives.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { PlanFault } from '../plan/plan.ts';
@@ -190,7 +191,7 @@ export class ActiveFault implements BegunFault {
     const { world, word, failedStarts } = this.#context;
     const steps = this.#steps;
     const expectations = all.filter(
-      (one) => one.probe !== 'damage' || world.disks?.hadNothingToDamage(one.node) !== true,
+      (one) => one.probe !== 'damage' || disksOf(world)?.hadNothingToDamage(one.node) !== true,
     );
     const isSlow = injections.some((one) => rowOf(one).isSlowToVerify);
     const timeoutMs = (isSlow ? VERIFY_SLOWLY_MS : VERIFY_MS) + 2 * (strobe?.everyMs ?? 0);

@@ -4,10 +4,11 @@
  */
 
 import { required } from '../../base/assert.ts';
-import { sleep, type Task, until } from '../../base/task.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { ServerExit, World } from '../interfaces/world.ts';
+import { failureOf } from '../interfaces/world-error.ts';
 import { isServingMode, probeMode } from '../world/shared/ensemble.ts';
 import type { FaultKinds } from './faults.ts';
 import type { Ledger } from './ledger.ts';
@@ -25,6 +26,8 @@ export function faultsOfServices(kinds: FaultKinds, isCompose: boolean): readonl
 
 interface Options {
   readonly world: World;
+  /** All exits so far. */
+  readonly exits: readonly ServerExit[];
   readonly recorder: HistoryRecorder;
   readonly ledger: Ledger;
   /** All faults that have begun. */
@@ -109,15 +112,14 @@ export class FailedStarts {
 
   /** Returns the exit of a node that has not served since its newest start. */
   #exitOf(node: number): ServerExit | undefined {
-    const { world, recorder } = this.#options;
+    const { exits, recorder } = this.#options;
     const start = this.#starts.get(node);
     if (start === undefined) return undefined;
     const isOwn = (entry: { node?: number; time: number }): boolean =>
       entry.node === node && entry.time >= start.timeNs;
     const news = recorder.entries.slice(start.index);
     start.index += news.length;
-    if (!news.some((entry) => entry.type === 'ok' && isOwn(entry)))
-      return world.exits().find(isOwn);
+    if (!news.some((entry) => entry.type === 'ok' && isOwn(entry))) return exits.find(isOwn);
     this.#starts.delete(node);
     return undefined;
   }
@@ -148,7 +150,7 @@ export class FailedStarts {
     if (start !== undefined) {
       this.watch(node);
       // A start that fails is reported when the node does not serve.
-      yield* until<unknown>((done) => world.inject(start, done));
+      yield* failureOf(world.inject(start));
     }
     this.waiting.delete(node);
     if (this.waiting.size === 0) onStarted();

@@ -733,9 +733,9 @@ export function whyNotWithNodes(kind: FaultKind, nodes: number): string | undefi
 
 /** Returns why the world cannot run the steps of a kind, or undefined if it can. */
 export function whyNoSteps(kind: FaultKind, world: Abilities): string | undefined {
-  if (hasCondition(kind, 'operator') && world.operator === undefined)
+  if (hasCondition(kind, 'operator') && world.machines.kind !== 'cores')
     return 'it exists only in simulation';
-  if (hasCondition(kind, 'addresses') && world.addresses === undefined)
+  if (hasCondition(kind, 'addresses') && world.machines.kind !== 'real')
     return 'it needs real servers';
   return undefined;
 }

@@ -2,6 +2,7 @@
 import { required } from '../../base/assert.ts';
 import { sleep, type Task } from '../../base/task.ts';
 import type { HeldInjection } from '../interfaces/fault-kind.ts';
+import { disksOf } from '../interfaces/machines.ts';
 import type { World } from '../interfaces/world.ts';
 import type { PlanFault } from '../plan/plan.ts';
 import { leavesAlive } from './faults.ts';
@@ -16,7 +17,7 @@ const POLL_MS = 50;
 
 /** A disk fault has affected the program if it did so on one of its victims. */
 export function whyUnmet(world: World, injections: readonly HeldInjection[]): string | undefined {
-  const reasons = injections.map((injection) => world.disks?.whyUnmet(injection));
+  const reasons = injections.map((injection) => disksOf(world)?.whyUnmet(injection));
   return reasons.includes(undefined) ? undefined : reasons[0];
 }
 

@@ -1,7 +1,8 @@
 /** Passes the injections of one fault to the world. The ledger keeps overlapping faults from undoing each other. */
-import { all, sleep, type Task, until, untilDone } from '../../base/task.ts';
+import { all, sleep, type Task } from '../../base/task.ts';
 import type { FaultSite, HeldInjection } from '../interfaces/fault-kind.ts';
 import type { Injection } from '../interfaces/world.ts';
+import { failureOf } from '../interfaces/world-error.ts';
 import type { PlanFault } from '../plan/plan.ts';
 import { slotOf } from './ledger.ts';
 import type { NemesisContext } from './nemesis-context.ts';
@@ -65,7 +66,7 @@ export class Injector {
   *#stopNode(node: number): Task {
     const kill = { action: 'kill', node } as const;
     if (this.#exchange([...this.#heldWithout(node), kill]).some(Boolean))
-      yield* untilDone((done) => this.#context.world.inject(kill, done));
+      yield* this.#context.world.inject(kill);
   }
 
   *#startNode(node: number, variant: string | undefined): Task {
@@ -76,7 +77,7 @@ export class Injector {
     if (!this.#exchange(others).some(Boolean))
       throw new Error(`another fault keeps ${word} ${node} down`);
     failedStarts.watch(node);
-    yield* untilDone((done) => world.inject({ action: 'start', node, variant }, done));
+    yield* world.inject({ action: 'start', node, variant });
   }
 
   /** The held injections without the kill of this node. Throws if a step may not stop or start the node. */
@@ -114,7 +115,7 @@ export class Injector {
   *#inject(injection: Injection): Task<string | undefined> {
     const { world, failedStarts } = this.#context;
     if (injection.action === 'start') failedStarts.watch(injection.node);
-    const error = yield* until<string | undefined>((done) => world.inject(injection, done));
+    const error = yield* failureOf(world.inject(injection));
     // A node that has exited cannot take a signal. The fault then counts as missed.
     return injection.action !== 'start' && failedStarts.hasEnded(injection) ? undefined : error;
   }

@@ -12,12 +12,14 @@ import { all, Signal, sleep, type Task, until } from '../../base/task.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { actionsOf, type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
+import { disksOf, streamsOf } from '../interfaces/machines.ts';
 import { sparedNodes } from '../interfaces/node-kinds.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
 import { isReading } from '../interfaces/workload.ts';
-import type { ServerExit, World } from '../interfaces/world.ts';
+import type { Injection, ServerExit, World } from '../interfaces/world.ts';
 import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanPhase } from '../plan/plan.ts';
+import { collectExits } from '../world/shared/listeners.ts';
 import { ActiveFault } from './active-fault.ts';
 import { BoundFaults } from './bound-faults.ts';
 import { FailedStarts, faultsOfServices } from './failed-starts.ts';
@@ -77,6 +79,7 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #context: NemesisContext;
   readonly #kinds: FaultKinds;
+  readonly #exits: readonly ServerExit[];
   readonly #triggers: Triggers;
   readonly #substitutes: Substitutes;
   /** Fires when the workload is over. No fault of the plan begins afterwards. */
@@ -97,16 +100,18 @@ export class Nemesis {
     const nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
     const spared = sparedNodes(system, nodes.length);
     const exposed = nodes.filter((node) => !spared.includes(node));
-    const streams = world.streams ?? new RandomStreams(plan.seed);
+    const streams = streamsOf(world) ?? new RandomStreams(plan.seed);
     const ledger = new Ledger();
     const clock = new PlanClock(world);
     const victims = new Victims({ plan, world, streams, ledger, exposed, over: this.#over });
     const hasCrashed = (): boolean => this.#crashes().length > 0;
 
+    this.#exits = collectExits(world);
     this.clock = clock;
     this.bound = new BoundFaults(plan, clock);
     this.failedStarts = new FailedStarts({
       world,
+      exits: this.#exits,
       recorder,
       ledger,
       faults,
@@ -140,19 +145,23 @@ export class Nemesis {
       spawn,
     };
 
-    world.expect?.(plan.faults.flatMap(({ kind }) => actionsOf(kinds.get(kind))));
-    world.onEvent((event) => {
+    world.on('protocol', (event) => {
       victims.observe(event);
       this.#triggers.reached(event.node, event.act);
     });
-    world.onLoggedStep?.((node, act) => this.#triggers.reached(node, act));
+    world.on('logged-step', ({ node, act }) => this.#triggers.reached(node, act));
+  }
+
+  /** The actions that the faults of the plan will inject. */
+  get actions(): readonly Injection['action'][] {
+    return this.#options.plan.faults.flatMap(({ kind }) => actionsOf(this.#kinds.get(kind)));
   }
 
   /** The workload begins. `betweenPhases` runs before each later phase of the plan, while its clock is stopped. */
   start(betweenPhases: () => Task): void {
     const { plan, world, spawn } = this.#options;
     const timed = plan.faults.filter((one) => one.isScripted !== true && !this.bound.has(one));
-    world.disks?.beginWorkload();
+    disksOf(world)?.beginWorkload();
     spawn(this.#awaitFirstWrites(timed));
     spawn(this.#playScript());
     this.#substitutes.beginWorkload();
@@ -283,7 +292,7 @@ export class Nemesis {
   }
 
   #crashes(): readonly ServerExit[] {
-    return this.#options.world.exits().filter((exit) => !this.failedStarts.excuses.has(exit));
+    return this.#exits.filter((exit) => !this.failedStarts.excuses.has(exit));
   }
 
   #find(fault: PlanFault): ActiveFault | undefined {
@@ -297,10 +306,11 @@ export class Nemesis {
   /** A power loss or damage tests nothing before its victim has written, and a slow node may take seconds for that. */
   *#awaitFirstWrites(faults: readonly PlanFault[]): Task {
     const { plan, world, system } = this.#options;
-    if (world.disks?.haveAllWritten === undefined || !mustWrite(plan, system)) return;
+    const disks = disksOf(world);
+    if (disks === undefined || !mustWrite(plan, system)) return;
     if (!faults.some(({ kind }) => injects(kind, 'power-loss', 'damage'))) return;
     const { reactions } = this.#context;
-    yield* this.clock.stopDuring('the first write of each node', reactions.firstWrites());
+    yield* this.clock.stopDuring('the first write of each node', reactions.firstWrites(disks));
   }
 
   *#enterPhase({ at, load, silentMs = 0 }: PlanPhase, betweenPhases: () => Task): Task {

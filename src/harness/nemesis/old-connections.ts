@@ -2,7 +2,7 @@
  * A new connection works as soon as a fault is healed. An old one stays silent until TCP sends its lost packet again, and the pause
  * before that doubles up to two minutes. So a heal is verified only when those connections have gone on or ended.
  */
-import { sleep, type Task, until } from '../../base/task.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import type { World } from '../interfaces/world.ts';
 import type { PlanClock } from './plan-clock.ts';
 
@@ -13,9 +13,6 @@ const MIN_FAULT_MS = 1000;
 /** A reset may need two. If they get no answer either, the cause is the other end, and the checkers judge it. */
 const MORE_RETRANSMISSIONS = 2;
 const POLL_MS = 500;
-
-/** By connection: the number of its retransmissions. */
-type Counts = ReadonlyMap<unknown, number>;
 
 export class OldConnections {
   readonly #world: World;
@@ -33,12 +30,12 @@ export class OldConnections {
   *awaitAfterHeal(faultMs: number): Task {
     const world = this.#world;
     this.#mayBeStalled ||= faultMs >= MIN_FAULT_MS;
-    if (!this.#mayBeStalled || world.retransmissions === undefined) return;
+    if (!this.#mayBeStalled) return;
     let atHeal: readonly (readonly [unknown, number])[] | undefined;
     let resume: (() => void) | undefined;
     try {
       while (!this.#isFaultHeld()) {
-        const counts = yield* until<Counts>((done) => world.retransmissions?.(done));
+        const { counts } = yield* world.probe({ probe: 'retransmissions' });
         atHeal ??= [...counts].filter(([, count]) => count >= MIN_RETRANSMISSIONS);
         this.#mayBeStalled = atHeal.some(([connection, first]) => {
           const count = counts.get(connection);

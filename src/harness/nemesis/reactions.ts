@@ -1,7 +1,8 @@
 /** Waits for the system to react: to the workload with writes, to a fault with a new leader, and to a heal with service. Each wait has a limit. */
 
-import { sleep, type Task, until } from '../../base/task.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
+import type { DiskWitness } from '../interfaces/machines.ts';
 import { isReading } from '../interfaces/workload.ts';
 import type { World } from '../interfaces/world.ts';
 import { awaitServing, groupsLedIn, probeModes } from '../world/shared/ensemble.ts';
@@ -124,11 +125,11 @@ export class Reactions {
   }
 
   /** Waits until all nodes have written to their mounted disks, or the time is over. */
-  *firstWrites(): Task {
+  *firstWrites(disks: DiskWitness): Task {
     const world = this.#world;
     const deadlineNs = world.nowNs() + FIRST_WRITES_MS * 1e6;
     for (;;) {
-      const haveAll = yield* until<boolean>((done) => world.disks?.haveAllWritten?.(done));
+      const haveAll = yield* disks.haveAllWritten();
       if (haveAll || world.nowNs() >= deadlineNs) return yield* sleep(world, 0);
       yield* sleep(world, POLL_MS);
     }

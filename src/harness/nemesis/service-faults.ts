@@ -171,7 +171,7 @@ export const diskSetting = (name: string): string => `${name}LosesPower`;
 export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
   const { steps, isOfServer, needs = [], ...row }: Row = rows[fault];
   const serviceIn = (world: World): ServiceTarget =>
-    world.used?.get(name) as unknown as ServiceTarget;
+    world.services?.get(name) as unknown as ServiceTarget;
   function* whyNoTraffic(world: World): Task<string | undefined> {
     const { connected, others } = yield* usersOf(serviceIn(world));
     if (connected.length > 0 || (isOfServer && others.length > 0)) return undefined;

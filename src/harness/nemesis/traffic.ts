@@ -1,20 +1,12 @@
 /** A fault of links between nodes tests nothing if the nodes do not use those links. */
-import { type Task, until } from '../../base/task.ts';
+import type { Task } from '../../base/task.ts';
 import type { HeldInjection } from '../interfaces/primitives.ts';
 import type { World } from '../interfaces/world.ts';
 
-type Links = readonly (readonly [number, number])[];
-
 const SILENT = 'there was no traffic between the nodes';
 
-/** Returns undefined if the world cannot see its traffic. */
-function* usedLinks(world: World): Task<Links | undefined> {
-  if (world.usedLinks === undefined) return undefined;
-  return yield* until<Links | undefined>((done) => world.usedLinks?.(done));
-}
-
 export function* whyNodesAreSilent(world: World): Task<string | undefined> {
-  const links = yield* usedLinks(world);
+  const { links } = yield* world.probe({ probe: 'used-links' });
   return links?.length === 0 ? SILENT : undefined;
 }
 
@@ -24,7 +16,8 @@ export function* whyLinksAreSilent(
   injections: readonly HeldInjection[],
 ): Task<string | undefined> {
   const affected = injections.flatMap((one) => ('from' in one ? one : []));
-  const links = affected.length === 0 ? undefined : yield* usedLinks(world);
+  if (affected.length === 0) return undefined;
+  const { links } = yield* world.probe({ probe: 'used-links' });
   if (links === undefined) return undefined;
   // A connection needs both directions, whichever end has opened it.
   const isUsed = affected.some(({ from, to }) =>

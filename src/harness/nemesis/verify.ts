@@ -1,7 +1,7 @@
 /** Verifies from the victim's side that a fault was injected or healed. */
 
 import type { NodeWord } from '../../base/node-word.ts';
-import { all, sleep, type Task, until } from '../../base/task.ts';
+import { all, sleep, type Task } from '../../base/task.ts';
 import { MIN_DELAY_MS } from '../interfaces/fault-kind.ts';
 import { type Expectation, nameOf, placeOf } from '../interfaces/primitives.ts';
 import type { Probe, ProbeResult, World } from '../interfaces/world.ts';
@@ -149,7 +149,7 @@ export function* verify(
 ): Task<string[]> {
   const readings = new Map<Expectation, Reading>();
   function* check(expectation: Expectation): Task<{ expectation: Expectation; text: string }[]> {
-    const result = yield* until<ProbeResult>((done) => world.probe(questionOf(expectation), done));
+    const result = yield* world.probe(questionOf(expectation));
     const atMs = world.nowNs() / 1e6;
     const offsetMs = result.probe === 'clock' ? result.wallOffsetMs : 0;
     const first = readings.get(expectation) ?? { atMs, offsetMs };

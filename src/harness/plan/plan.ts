@@ -126,10 +126,13 @@ export interface ClusterSpec {
   readonly breaksConnections?: number | undefined;
   /** 1: no proxy is put in front of the nodes for that. Clients would see other ports than the nodes do. */
   readonly keepsClientPorts?: number | undefined;
-  /** 1: all connections between nodes end in the harness. See `World.held`. */
+  /** 1: all connections between nodes end in the harness. See `RealMachines.held`. */
   readonly holdsMessages?: number | undefined;
   readonly [param: string]: number | undefined;
 }
+
+/** Within a few heartbeats a system notices a loss, and its nodes report their clocks. */
+export const heartbeatMsOf = (cluster: ClusterSpec): number => cluster.tickTimeMs;
 
 /** A cluster that its owner runs. The harness starts no nodes there. */
 export interface RunningCluster {

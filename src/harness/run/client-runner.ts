@@ -10,6 +10,7 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program, ProgramOutcome } from '../../program/program.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';
+import { streamsOf } from '../interfaces/machines.ts';
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';
 import { CLIENTS, type World, type WorldClient } from '../interfaces/world.ts';
@@ -104,7 +105,7 @@ export class ClientRunner {
     const { world, plan, journal } = this.#run;
     const { id, servers, sessionTimeoutMs = plan.knobs.sessionTimeoutMs } = this.#options;
     const label = `client/${id}/${this.#generation++}`;
-    return world.openClient({
+    return world.connect({
       id,
       servers,
       sessionTimeoutMs,
@@ -203,7 +204,7 @@ export class ClientRunner {
           ...assertion,
           entry: progress.invoke.index,
         }),
-      prng: world.streams?.stream(label) ?? prngStream(plan.seed, label),
+      prng: streamsOf(world)?.stream(label) ?? prngStream(plan.seed, label),
     });
   }
 

@@ -1,5 +1,7 @@
 /** The end of a run: the clients leave, the replicas catch up, and everything is read from every node. */
-import { all, sleep, type Task, until } from '../../base/task.ts';
+import { all, sleep, type Task } from '../../base/task.ts';
+import { disksOf } from '../interfaces/machines.ts';
+import { failureOf } from '../interfaces/world-error.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isServingMode, type Modes } from '../world/shared/ensemble.ts';
 import { awaitCatchUp, runFinals } from './catch-up.ts';
@@ -62,7 +64,7 @@ function* crashInTurn({ plan, world }: Run, runners: readonly ClientRunner[]): T
  * hide a node that never serves again after the error.
  */
 export function* awaitReplicas(run: Run): Task {
-  const survivors = run.world.disks?.survivorsOfErrors() ?? [];
+  const survivors = disksOf(run.world)?.survivorsOfErrors() ?? [];
   yield* catchUp(run);
   for (const node of survivors) {
     run.note('disk', { node, event: 'restarted' });
@@ -82,9 +84,7 @@ function catchUp(run: Run): Task {
 
 function* restart(run: Run, node: number): Task {
   for (const action of ['kill', 'start'] as const) {
-    const error = yield* until<string | undefined>((done) =>
-      run.world.inject({ action, node }, done),
-    );
+    const error = yield* failureOf(run.world.inject({ action, node }));
     if (error === undefined) continue;
     run.problem(`${run.word} ${node} could not be restarted after its disk error: ${error}`);
     throw new EarlyEnd();
@@ -110,11 +110,12 @@ export function* readFinalState(run: Run): Task {
 /** An operator's procedure breaks the promises to clients by design, so the evidence of the run is sealed before it. */
 export function* runDrill(run: Run): Task {
   const { plan, world, nodes } = run;
-  const { operator } = world;
+  const { machines } = world;
   const drill = run.workload.system.drill?.(plan);
-  if (operator === undefined || drill === undefined) return;
+  if (machines.kind !== 'cores' || drill === undefined) return;
   run.note('phase', drill.name);
-  run.seal(new Map(nodes.map((node) => [node, operator.files(node)])));
+  const files = new Map(nodes.map((node) => [node, machines.operator.files(node)]));
+  run.seal(files, machines.wires());
   const problem = yield* drill.run(world);
   if (problem === undefined) return;
   run.unavailable.push({

@@ -1,8 +1,8 @@
 /** After the workload phase all faults are healed. The system then has to serve the same clients again. */
 import { required } from '../../base/assert.ts';
-import { all, sleep, type Task, until } from '../../base/task.ts';
+import { all, sleep, type Task } from '../../base/task.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
-import type { ProbeResult } from '../interfaces/world.ts';
+import { failureOf } from '../interfaces/world-error.ts';
 import type { Run } from './run.ts';
 import { requireServing } from './serving.ts';
 
@@ -32,11 +32,9 @@ export function* healEverything(run: Run): Task {
 /** A node that has exited by itself must still have its data. */
 function* restartIfExited(run: Run, node: number): Task {
   const { world, word } = run;
-  const seen = yield* until<ProbeResult>((done) => world.probe({ probe: 'process', node }, done));
-  if (seen.probe !== 'process' || seen.state !== 'dead') return;
-  const error = yield* until<string | undefined>((done) =>
-    world.inject({ action: 'start', node }, done),
-  );
+  const { state } = yield* world.probe({ probe: 'process', node });
+  if (state !== 'dead') return;
+  const error = yield* failureOf(world.inject({ action: 'start', node }));
   if (error !== undefined) run.failedRestarts.push(`${word} ${node} did not start: ${error}`);
 }
 

@@ -1,8 +1,9 @@
 /** Runs a plan in any world, and records what happens. */
 
-import { perform, race, sleep, type Task, until } from '../../base/task.ts';
+import { perform, race, sleep, type Task } from '../../base/task.ts';
+import { type Fingerprint, streamsOf } from '../interfaces/machines.ts';
 import type { Lockstep, Workload } from '../interfaces/workload.ts';
-import type { ServerFiles, World } from '../interfaces/world.ts';
+import type { Remains, World } from '../interfaces/world.ts';
 import type { Fork } from '../plan/fork.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -61,13 +62,13 @@ function* runLockstep(run: Run, lockstep: Lockstep): Task {
 function* watchWorld(run: Run): Task {
   for (;;) {
     run.takeLag();
-    if (run.world.broken?.() !== undefined) return;
+    if (run.isBroken) return;
     yield* sleep(run.world, LAG_POLL_MS);
   }
 }
 
 /** However the phases end, the world is stopped, and the evidence so far is kept. */
-function* runAndStop(run: Run): Task<Recording> {
+function* runAndStop(run: Run): Task<Remains> {
   const { lockstep } = run.workload;
   const phases = lockstep === undefined ? runPhases(run) : runLockstep(run, lockstep);
   try {
@@ -76,40 +77,42 @@ function* runAndStop(run: Run): Task<Recording> {
     if (!(error instanceof EarlyEnd)) run.fail(error);
   }
   run.end();
-  const files = yield* until<ReadonlyMap<number, ServerFiles>>((resume) =>
-    run.world.stop((kept, error) => {
-      if (error !== undefined) run.problem(`the world could not be stopped well: ${error}`);
-      resume(kept);
-    }),
-  );
-  return run.recording(files);
+  return yield* run.world.stop();
 }
 
 function* fork(run: Run, { time, seed, endsFaults }: Fork): Task {
   const { world, nemesis } = run;
   yield* sleep(world, time / 1e6);
-  if (world.streams === undefined) run.problem('this world has no `streams`, so it cannot fork');
-  else world.streams.fork(seed);
+  const streams = streamsOf(world);
+  if (streams === undefined) run.problem('this world has no `streams`, so it cannot fork');
+  else streams.fork(seed);
   if (endsFaults === true) nemesis.leaveOutTheRest();
 }
 
-/** Returns a function that reports how far the run is. `signal` ends the run with what was recorded so far. */
+interface Settings {
+  /** Ends the run with what was recorded so far. */
+  readonly signal?: AbortSignal | undefined;
+  readonly forks?: readonly Fork[] | undefined;
+  /** See `Preparation.filesFolder`. */
+  readonly filesFolder?: string | undefined;
+}
+
+/** Returns a function that reports how far the run is. */
 export function interpret(
   plan: Plan,
   world: World,
   workload: Workload,
-  done: (recording: Recording) => void,
-  signal?: AbortSignal,
-  forks: readonly Fork[] = [],
+  done: (recording: Recording, fingerprint: Fingerprint) => void,
+  { signal, forks = [], filesFolder }: Settings = {},
 ): () => RunStatus {
-  const run = new Run(plan, world, workload);
+  const run = new Run(plan, world, workload, filesFolder);
   const interrupt = (): void => run.interrupt();
   for (const one of forks) run.spawn(fork(run, one));
   signal?.addEventListener('abort', interrupt);
   if (signal?.aborted === true) interrupt();
-  perform(runAndStop(run), (recording) => {
+  perform(runAndStop(run), (remains) => {
     signal?.removeEventListener('abort', interrupt);
-    done(recording);
+    done(run.recording(remains), remains);
   });
   return () => statusOf(run);
 }

@@ -7,11 +7,12 @@ import { nodeWordOf } from '../../base/node-word.ts';
 import { commandLine } from '../../build/installation.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import type { Fingerprint } from '../interfaces/machines.ts';
 import { NO_GAPS } from '../interfaces/primitives.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../interfaces/result.ts';
 import type { MakeServer } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import type { World, WorldName } from '../interfaces/world.ts';
+import type { Abilities, World, WorldName } from '../interfaces/world.ts';
 import { type Judgement, judge } from '../judge/judge.ts';
 import { drivenIn } from '../judge/lockstep.ts';
 import { withPlantedBugs } from '../judge/planted-bugs.ts';
@@ -22,6 +23,7 @@ import type { Plan } from '../plan/plan.ts';
 import { hashesOf } from '../plan/printed-seed.ts';
 import type { Recording } from '../recording/recording.ts';
 import { SearchRun } from '../search/search-run.ts';
+import { collectExits } from '../world/shared/listeners.ts';
 import { driveWatched, STEP_LIMIT_MS } from '../world/shared/watchdog.ts';
 import { SimulationWorld, type WireWatcher } from '../world/simulation/simulation-world.ts';
 import { interpret } from './interpreter.ts';
@@ -36,6 +38,8 @@ export interface RunSettings {
   readonly replay?: readonly string[];
   /** Ends the run early with the verdict `unknown`. The history and the logs so far are kept. */
   readonly signal?: AbortSignal;
+  /** See `Preparation.filesFolder`. */
+  readonly filesFolder?: string | undefined;
 }
 
 export interface RunOutcome {
@@ -54,21 +58,31 @@ export function runPlan(
   done: (outcome: RunOutcome) => void,
 ): () => RunStatus {
   const startedMs = settings.now();
-  const finish = (recording: Recording): void =>
-    done(outcomeOf(plan, world, workload, recording, settings, startedMs));
-  return interpret(plan, world, workload, finish, settings.signal);
+  const finish = (recording: Recording, fingerprint: Fingerprint): void =>
+    done(outcomeOf(plan, workload, { world, recording, fingerprint }, settings, startedMs));
+  return interpret(plan, world, workload, finish, settings);
+}
+
+/** A run before it is judged. */
+interface Ended {
+  readonly world: Abilities;
+  readonly recording: Recording;
+  readonly fingerprint: Fingerprint;
+  /** Why the run did not reach its end. Its recording then has only the exits. */
+  readonly failure?: string | undefined;
 }
 
 function outcomeOf(
   plan: Plan,
-  world: RunFacts,
   workload: Workload,
-  recording: Recording,
+  ended: Ended,
   settings: RunSettings,
   startedMs: number,
 ): RunOutcome {
+  const { recording, failure } = ended;
+  if (failure !== undefined) return brokenRun(plan, ended, failure, settings, startedMs);
   const judgement = judge(plan, workload, recording, settings.now);
-  const result = resultOf(plan, world, recording, judgement, settings, startedMs);
+  const result = resultOf(plan, ended, judgement, settings, startedMs);
   const system = plan.system ?? workload.system.name;
   const { evidence, checks } = judgement;
   const measures = recording.isInterrupted
@@ -99,10 +113,7 @@ export function runSimulated(
   settings: SimulatedSettings,
 ): RunOutcome {
   const startedMs = settings.now();
-  const { world, end } = simulate(plan, workload, settings);
-  if (typeof end === 'string') return brokenRun(plan, world, end, settings, startedMs);
-  const outcome = outcomeOf(plan, world, workload, end.recording, settings, startedMs);
-  return { ...outcome, result: { ...outcome.result, traceHash: end.traceHash } };
+  return outcomeOf(plan, workload, simulate(plan, workload, settings), settings, startedMs);
 }
 
 /** Runs a plan without judging it and returns its trace hash, or null if the run does not end. */
@@ -111,14 +122,8 @@ export function traceHashOf(
   workload: Workload,
   settings: SimulatedSettings,
 ): string | null {
-  const { end } = simulate(plan, workload, settings);
-  return typeof end === 'string' ? null : end.traceHash;
-}
-
-interface Simulated {
-  readonly world: RunFacts;
-  /** A text says why the run did not end. */
-  readonly end: { readonly recording: Recording; readonly traceHash: string | null } | string;
+  const { fingerprint, failure } = simulate(plan, workload, settings);
+  return failure === undefined ? fingerprint.traceHash : null;
 }
 
 function simulate(
@@ -134,7 +139,7 @@ function simulate(
     wrap,
     signal,
   }: SimulatedSettings,
-): Simulated {
+): Ended {
   if (plan.search !== undefined) return search(new SearchRun(plan, workload), stepLimitMs);
   const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
@@ -142,60 +147,71 @@ function simulate(
     system.simulation?.(plan, recorder) ??
     new SimulationWorld({ plan, system, makeServer, watch, recorder, ...limit });
   const world: World = wrap?.(simulation) ?? simulation;
-  let end: Simulated['end'] | undefined;
-  const finish = (recording: Recording): void => {
-    end = { recording, traceHash: world.traceHash() };
+  const exits = collectExits(world);
+  let ended: Ended | undefined;
+  const finish = (recording: Recording, fingerprint: Fingerprint): void => {
+    ended = { world, recording, fingerprint };
   };
-  interpret(plan, world, workload, finish, signal, forks);
-  const failure = driveWatched(simulation, () => end !== undefined, stepLimitMs);
-  return { world, end: end ?? failure ?? 'the run did not end' };
+  interpret(plan, world, workload, finish, { signal, forks });
+
+  const { machines } = simulation;
+  const driven = {
+    drive: machines.drive,
+    nowNs: () => world.nowNs(),
+    isResumable: machines.kind !== 'programs',
+  };
+  const failure = driveWatched(driven, () => ended !== undefined, stepLimitMs);
+  if (ended !== undefined) return ended;
+  return {
+    world,
+    recording: { ...emptyRecording(world.name), exits, durationNs: world.nowNs() },
+    fingerprint: machines.fingerprint(),
+    failure: failure ?? 'the run did not end',
+  };
 }
 
-function search(run: SearchRun, stepLimitMs: number): Simulated {
+function search(run: SearchRun, stepLimitMs: number): Ended {
   const failure = driveWatched(run, () => run.isDone, stepLimitMs);
+  const fingerprint = { traceHash: run.traceHash() };
+  const empty = emptyRecording(run.name);
+  if (failure !== undefined) return { world: run, recording: empty, fingerprint, failure };
   const recording: Recording = {
-    ...emptyRecording(run),
+    ...empty,
     history: [
       { index: 0, time: 0, process: 'nemesis', type: 'info', f: 'search', value: run.searched },
     ],
     workloadNs: [0, 1],
   };
-  return { world: run, end: failure ?? { recording, traceHash: run.traceHash() } };
+  return { world: run, recording, fingerprint };
 }
 
-function emptyRecording(world: RunFacts): Recording {
+function emptyRecording(world: WorldName): Recording {
   return {
-    isSimulated: world.name === 'simulation',
+    isSimulated: world === 'simulation',
     history: [],
     events: new Map(),
     files: new Map(),
     faults: [],
     unavailable: [],
-    exits: world.exits(),
+    exits: [],
     logs: new Map(),
     problems: [],
     maxLagMs: 0,
     workloadNs: [0, 0],
-    durationNs: world.nowNs(),
+    durationNs: 0,
   };
 }
 
-/** The facts about the world in a result. */
-export type RunFacts = Pick<
-  World,
-  'name' | 'primitives' | 'exits' | 'nowNs' | 'traceHash' | 'environment'
->;
-
 /** The result of a run that did not reach its end: it proves nothing, but gives the reason. */
-export function brokenRun(
+function brokenRun(
   plan: Plan,
-  world: RunFacts,
+  ended: Ended,
   reason: string,
   settings: RunSettings,
   startedMs: number,
 ): RunOutcome {
-  const recording: Recording = { ...emptyRecording(world), problems: [reason] };
-  const crash = world.exits().find((exit) => exit.isCrash);
+  const recording: Recording = { ...ended.recording, problems: [reason] };
+  const crash = recording.exits.find((exit) => exit.isCrash);
   const verdict: Verdict = 'harness-error';
   const { isSimulated } = recording;
   const evidence: Evidence = { plan, isSimulated, history: [], events: new Map() };
@@ -211,7 +227,7 @@ export function brokenRun(
     evidence,
     checkMs: {},
   };
-  const result = resultOf(plan, world, recording, judgement, settings, startedMs);
+  const result = resultOf(plan, ended, judgement, settings, startedMs);
   return { plan, result, evidence, recording };
 }
 
@@ -222,25 +238,27 @@ export function lostRun(
   reason: string,
   commit: string | null,
 ): RunOutcome {
-  const world = {
-    name,
-    primitives: NO_GAPS,
-    exits: () => [],
-    nowNs: () => 0,
-    traceHash: () => null,
+  const ended: Ended = {
+    world: {
+      name,
+      primitives: NO_GAPS,
+      machines: { kind: name === 'simulation' ? 'cores' : 'real' },
+    },
+    recording: emptyRecording(name),
+    fingerprint: { traceHash: null },
   };
-  return brokenRun(plan, world, reason, { now: () => Date.now(), commit }, Date.now());
+  return brokenRun(plan, ended, reason, { now: () => Date.now(), commit }, Date.now());
 }
 
 function resultOf(
   plan: Plan,
-  world: RunFacts,
-  recording: Recording,
+  { world, recording, fingerprint }: Ended,
   judgement: Judgement,
   settings: RunSettings,
   startedMs: number,
 ): RunResult {
   const { now, commit } = settings;
+  const { traceHash, environment } = fingerprint;
   const { behaviour } = plan;
   const chooser = behaviour ? `${behaviour.model}-model` : plan.search?.name.replace('/', '-');
   const nemesis = chooser ? [chooser] : [...new Set(plan.faults.map((fault) => fault.kind))].sort();
@@ -262,7 +280,7 @@ function resultOf(
     nodes: plan.cluster.nodes,
     seed: plan.seed,
     ...hashesOf(plan),
-    traceHash: world.traceHash(),
+    traceHash,
     commit,
     date: new Date(startedMs).toISOString(),
     durationMs: Math.round(now() - startedMs),
@@ -275,11 +293,11 @@ function resultOf(
     notInjected: chooser === undefined ? notInjectedIn(world, plan.cluster.nodes) : {},
     replay: settings.replay ?? [commandLine('replay', 'store/latest/plan.json')],
     checkMs: judgement.checkMs,
-    ...(world.environment === undefined ? {} : { environment: world.environment() }),
+    ...(environment && { environment }),
   };
 }
 
-export function notInjectedIn(world: RunFacts, nodes: number): Readonly<Record<string, string>> {
+function notInjectedIn(world: Abilities, nodes: number): Readonly<Record<string, string>> {
   const reasons: Record<string, string> = {};
   for (const kind of faultKinds.values()) {
     const reason = whyNotInjectable(kind, world, nodes);

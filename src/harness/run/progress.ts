@@ -89,7 +89,7 @@ export class Progress implements ProgressWatch {
       yield* sleep(world, POLL_MS);
       if (this.#isOver || this.isBroken) return;
       const isStalled = world.nowNs() - dueNs > STALL_MS * 1e6;
-      const isRestarting = world.used?.ends().some(({ state }) => state === 'restarting');
+      const isRestarting = world.services?.ends().some(({ state }) => state === 'restarting');
       if (isStalled || isRestarting || nemesis().isDisturbing) this.#disturbedNs = world.nowNs();
       if (isStalled || isRestarting) this.#failover = undefined;
       this.#look();

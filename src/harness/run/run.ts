@@ -9,14 +9,17 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import { inClauses } from '../../checker/wording.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';
+import { hasOutput } from '../interfaces/machines.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import type { ServerFiles, World } from '../interfaces/world.ts';
+import type { Remains, ServerExit, World } from '../interfaces/world.ts';
 import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
+import type { TimedOutput } from '../output/timed-output.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording/recording.ts';
+import { collectExits, collectOutput } from '../world/shared/listeners.ts';
 import { assertionNotes, type NoteAssertion } from './assertion-notes.ts';
 import type { ClientRunner, RunContext } from './client-runner.ts';
 import { Progress } from './progress.ts';
@@ -33,6 +36,8 @@ export class Run implements RunContext {
   readonly plan: Plan;
   readonly world: World;
   readonly workload: Workload;
+  /** See `Preparation.filesFolder`. */
+  readonly filesFolder: string | undefined;
   readonly word: NodeWord;
   readonly nodes: readonly number[];
   readonly recorder: HistoryRecorder;
@@ -40,6 +45,8 @@ export class Run implements RunContext {
   readonly progress: Progress | undefined;
   readonly nemesis: Nemesis;
   readonly events = new Map<number, TimedEvent[]>();
+  /** The nodes that have ended by themselves so far, in order. */
+  readonly exits: readonly ServerExit[];
   readonly unavailable: Unavailability[] = [];
   /** Why nodes that had exited could not be started after the faults. */
   readonly failedRestarts: string[] = [];
@@ -59,15 +66,17 @@ export class Run implements RunContext {
   /** A check between two phases has already waited in vain for a write. */
   hasWaitedForWrite = false;
   readonly #problems: string[] = [];
+  readonly #output: TimedOutput | undefined;
   readonly #wholeOutput: Recording['wholeOutput'];
   readonly #noteAssertion: NoteAssertion;
   #maxLagMs = 0;
   #finalLagMs = 0;
+  #broken: string | undefined;
   #isInterrupted = false;
   #endNs: number | undefined;
   #sealed: Pick<Recording, 'files' | 'wires'> | undefined;
 
-  constructor(plan: Plan, world: World, workload: Workload) {
+  constructor(plan: Plan, world: World, workload: Workload, filesFolder?: string) {
     const { system } = workload;
     const recorder = new HistoryRecorder(world, plan.clients.length);
     const { progressMs } = plan.knobs;
@@ -77,30 +86,43 @@ export class Run implements RunContext {
     this.plan = plan;
     this.world = world;
     this.workload = workload;
+    this.filesFolder = filesFolder;
     this.word = nodeWordOf(plan);
     this.nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
     this.clientNodes = nodesTaking('clients', system, plan.cluster.nodes);
     this.recorder = recorder;
+    this.exits = collectExits(world);
     this.journal = system.journal?.(() => world.nowNs());
     this.progress = progress;
     this.nemesis = new Nemesis({ plan, world, recorder, system, progress, spawn: this.spawn });
-    this.#wholeOutput = workload.readsOutput === true ? world.output?.keepWhole() : undefined;
+    this.#output = hasOutput(world) ? collectOutput(world) : undefined;
+    this.#wholeOutput = workload.readsOutput === true ? this.#output?.keepWhole() : undefined;
     this.#noteAssertion = assertionNotes(recorder, (text) => this.nemesis.decide(text));
     this.#listen();
   }
 
   #listen(): void {
     const { world } = this;
-    if (world.output !== undefined) world.output.onAssertion = this.#noteAssertion;
-    world.onProblem?.(this.problem);
-    world.disks?.onEvent((event) => this.note('disk', event));
-    for (const node of this.nodes) this.events.set(node, []);
-    const readDurable = world.durableFiles && this.workload.system.readsDurableStates?.();
-    world.onEvent((event) => {
-      if (this.#sealed !== undefined) return;
-      const durable = readDurable?.(event, () => world.durableFiles?.(event.node) ?? new Map());
-      this.events.get(event.node)?.push(timedEvent(event, world.nowNs(), durable));
+    if (this.#output !== undefined) this.#output.onAssertion = this.#noteAssertion;
+    world.on('problem', this.problem);
+    world.on('broken', (reason) => {
+      this.#broken = reason;
     });
+    world.on('disk', (event) => this.note('disk', event));
+    for (const node of this.nodes) this.events.set(node, []);
+    const durableStateAt = this.#durableStates();
+    world.on('protocol', (event) => {
+      if (this.#sealed !== undefined) return;
+      this.events.get(event.node)?.push(timedEvent(event, world.nowNs(), durableStateAt?.(event)));
+    });
+  }
+
+  /** Only a simulation of cores can tell what a loss of power at an event would leave on the disk. */
+  #durableStates(): ((event: TracedEvent) => unknown) | undefined {
+    const { machines } = this.world;
+    if (machines.kind !== 'cores') return undefined;
+    const read = this.workload.system.readsDurableStates?.();
+    return read && ((event) => read(event, () => machines.durableFiles(event.node)));
   }
 
   readonly begins = (id: string): void => this.nemesis.operationBegins(id);
@@ -143,6 +165,11 @@ export class Run implements RunContext {
     return this.#problems.length > 0;
   }
 
+  /** The world or one of its services has failed, so the run cannot go on. */
+  get isBroken(): boolean {
+    return this.#broken !== undefined || this.world.services?.failure() !== undefined;
+  }
+
   /** The run cannot pass any more. */
   get hasFailed(): boolean {
     return this.hasProblem || this.unavailable.length > 0;
@@ -172,20 +199,19 @@ export class Run implements RunContext {
 
   /** Records the longest stall of the harness since the last call. */
   takeLag(): void {
-    const lagMs = this.world.takeLagMs();
+    const lagMs = takeLagMs(this.world);
     this.#maxLagMs = Math.max(this.#maxLagMs, lagMs);
     if (this.isHealing) this.#finalLagMs = Math.max(this.#finalLagMs, lagMs);
   }
 
   /** Forgets the stalls so far, because they cannot have changed the verdict. */
   forgetLag(): void {
-    this.world.takeLagMs();
+    takeLagMs(this.world);
     this.#maxLagMs = 0;
   }
 
-  /** Keeps these files and the present messages as the evidence of the run, and records no later event. */
-  seal(files: Recording['files']): void {
-    const wires = this.world.wires?.();
+  /** Keeps these files and messages as the evidence of the run, and records no later event. */
+  seal(files: Recording['files'], wires: Recording['wires']): void {
     this.#sealed = { files, ...(wires && { wires: { ...wires, events: [...wires.events] } }) };
   }
 
@@ -197,15 +223,16 @@ export class Run implements RunContext {
     if (startNs > 0 && !this.isHealing) this.workloadNs = [startNs, this.#endNs];
     // A stall may have ended the last wait just now.
     if (this.isHealing) this.takeLag();
-    const broken = world.broken?.();
-    if (broken !== undefined) this.problem(broken);
+    const failure = world.services?.failure();
+    if (failure !== undefined) this.problem(failure);
   }
 
-  recording(files: ReadonlyMap<number, ServerFiles>): Recording {
+  recording({ files, logs, logRecords, wires, error }: Remains): Recording {
     const { world, journal, nemesis } = this;
-    const wires = world.wires?.();
-    const serviceEnds = world.used?.ends() ?? [];
-    const serviceLogs = world.used?.logs;
+    if (this.#broken !== undefined) this.problem(this.#broken);
+    if (error !== undefined) this.problem(`the world could not be stopped well: ${error}`);
+    const serviceEnds = world.services?.ends() ?? [];
+    const serviceLogs = world.services?.logs;
     return {
       ...(this.#isInterrupted && { isInterrupted: true }),
       isSimulated: world.name === 'simulation',
@@ -216,15 +243,15 @@ export class Run implements RunContext {
       files,
       faults: nemesis.records,
       unavailable: this.unavailable,
-      exits: world.exits().map((exit) => {
+      exits: this.exits.map((exit) => {
         const excuse = nemesis.failedStarts.excuses.get(exit);
         return excuse === undefined ? exit : { ...exit, excuse };
       }),
       ...(serviceEnds.length > 0 && { serviceEnds }),
       ...(serviceLogs !== undefined && serviceLogs.size > 0 && { serviceLogs }),
-      logRecords: world.logRecords,
-      logs: new Map(this.nodes.map((node) => [node, world.logs(node)])),
-      ...(world.output && { output: world.output.lines() }),
+      logRecords,
+      logs: new Map(this.nodes.map((node) => [node, logs.get(node) ?? []])),
+      ...(this.#output && { output: this.#output.lines() }),
       ...(this.#wholeOutput && { wholeOutput: this.#wholeOutput }),
       problems: this.#problems,
       maxLagMs: this.#maxLagMs,
@@ -234,6 +261,11 @@ export class Run implements RunContext {
       ...this.#sealed,
     };
   }
+}
+
+/** Simulated time stands still while the harness works. */
+function takeLagMs({ machines }: World): number {
+  return 'takeLagMs' in machines ? machines.takeLagMs() : 0;
 }
 
 /** All entries have the same fields in the same order, so that checkers read hundreds of thousands of them quickly. */

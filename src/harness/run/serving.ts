@@ -19,7 +19,7 @@ export class NotServing extends EarlyEnd {
 /** Returns the modes of the nodes when they all serve. Throws NotServing if they do not in time. */
 export function* requireServing(run: Run, phase: Phase, nodes = run.nodes): Task<Modes> {
   const { plan, world, word } = run;
-  const isHopeless = (): boolean => phase === 'start' && world.exits().length > 0;
+  const isHopeless = (): boolean => phase === 'start' && run.exits.length > 0;
   const serving = yield* run.waitFor(
     `all ${word}s to serve`,
     awaitServing(world, nodes, plan.final.timeoutMs, isHopeless, word),
@@ -36,12 +36,12 @@ function describeOutage(
   nodes: readonly number[],
   { modes, seen }: Serving,
 ): string[] {
-  const { plan, world, word } = run;
+  const { plan, word } = run;
   const { system } = run.workload;
   // In a test file, "the ensemble" would read as a service that the nodes use.
   const isOfTestFile = system.library !== undefined;
   const who = isOfTestFile ? 'the nodes' : 'the ensemble';
-  const [exit] = world.exits();
+  const [exit] = run.exits;
   if (phase === 'start' && exit !== undefined)
     return [`${word} ${exit.node} ended while ${who} started`, `: ${describeExit(exit)}`];
 

@@ -1,6 +1,9 @@
 /** The beginning of a run: the nodes start and form their cluster, and the workload creates its data. */
-import { sleep, type Task, until } from '../../base/task.ts';
+
+import { assert } from '../../base/assert.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import type { Program } from '../../program/program.ts';
+import { failureOf } from '../interfaces/world-error.ts';
 import { withinLimit } from '../nemesis/own-steps.ts';
 import { type Modes, SERVING_POLL_MS } from '../world/shared/ensemble.ts';
 import { runAndDrop } from './client-runner.ts';
@@ -16,17 +19,17 @@ function cannotBegin(run: Run, problem: string): EarlyEnd {
 }
 
 export function* startNodes(run: Run): Task {
-  const { world, workload, word } = run;
+  const { world, workload, nemesis, word, filesFolder } = run;
   const { uses, compose } = workload.system;
-  for (const [target, answer] of workload.services?.() ?? []) world.serve(target, answer);
   run.note('phase', 'start');
-  if (uses !== undefined && world.used === undefined) {
+  if (uses !== undefined && world.services === undefined) {
     const problem = `the world ${world.name} cannot start the services of \`uses\`: leave --connect out`;
     throw cannotBegin(run, problem);
   }
+  const preparation = { actions: nemesis.actions, externals: workload.services?.(), filesFolder };
   const error = yield* run.waitFor(
     compose === undefined ? `all ${word}s to serve` : 'Compose to build and start its services',
-    until<string | undefined>((done) => world.start(done)),
+    failureOf(world.start(preparation)),
   );
   // A start may load code, and no client has run yet.
   run.forgetLag();
@@ -37,20 +40,22 @@ export function* startNodes(run: Run): Task {
 export function* bootstrap(run: Run): Task {
   const { plan, world, workload } = run;
   if (workload.system.bootstrap === undefined || plan.running !== undefined) return;
-  function* attempt(): Task<string | undefined> {
-    for (;;) {
-      const result = yield* until<boolean | string>((done) => world.bootstrap?.(done));
-      if (typeof result === 'string') return `bootstrap() failed: ${result}`;
-      if (result || world.exits().length > 0) return undefined;
+  function* repeat(): Task {
+    const { machines } = world;
+    assert('bootstrap' in machines, 'the machines can call bootstrap()', { kind: machines.kind });
+    while (!(yield* machines.bootstrap()) && run.exits.length === 0)
       yield* sleep(world, SERVING_POLL_MS);
-    }
+  }
+  function* attempt(): Task<string | undefined> {
+    const failure = yield* failureOf(repeat());
+    return failure === undefined ? undefined : `bootstrap() failed: ${failure}`;
   }
   const { timeoutMs } = plan.final;
   const late = (): string =>
     `bootstrap() had not ended ${timeoutMs} ms after the start. It is called when each node accepts connections at one of its \`ports\``;
   const error = yield* run.waitFor('bootstrap()', withinLimit(world, timeoutMs, attempt(), late));
   // If a node has exited, the wait for service reports that, with the node's output.
-  if (error !== undefined && world.exits().length === 0) throw cannotBegin(run, error);
+  if (error !== undefined && run.exits.length === 0) throw cannotBegin(run, error);
 }
 
 export function* setUp(run: Run, modes: Modes): Task {
@@ -75,7 +80,7 @@ function* trySetup(run: Run, modes: Modes): Task<string | undefined> {
     const label = `setup/${index + 1}`;
     const { sessionTimeoutMs } = plan.knobs;
     const observed = journal?.observer(label);
-    const client = world.openClient({ id: -1, servers, sessionTimeoutMs, label, observed });
+    const client = world.connect({ id: -1, servers, sessionTimeoutMs, label, observed });
     // A setup may have many operations, so it gets the time limit of the other long waits.
     const outcome = yield* runAndDrop(world, client, program(), plan.final.timeoutMs);
     if (outcome?.ok === true) return undefined;

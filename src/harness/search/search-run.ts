@@ -27,6 +27,7 @@ function* casesOf(
 /** It stands in for the world of the run. Each step is one case, and the first failure is the last step. */
 export class SearchRun {
   readonly name = 'simulation';
+  readonly machines = { kind: 'cores' } as const;
   readonly isResumable?: true;
   readonly primitives: Support = NO_GAPS;
   isDone = false;
@@ -77,9 +78,5 @@ export class SearchRun {
 
   nowNs(): number {
     return 0;
-  }
-
-  exits(): readonly never[] {
-    return [];
   }
 }

@@ -39,7 +39,7 @@ export class BreakAt {
     Object.defineProperty(globalThis, GLOBAL, { value, configurable: true });
   }
 
-  /** See `World.onTurn`. */
+  /** See `onTurn` in machines.ts. */
   turn(node: number, time: number, step: unknown): void {
     const { time: from, node: wanted = node } = this.#moment;
     const isDue = !this.hasStopped && time >= from && node === wanted && node !== CLIENTS;

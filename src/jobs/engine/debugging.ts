@@ -4,6 +4,7 @@ import { formatTime } from '../../checker/report.ts';
 import { CLIENTS, type World } from '../../harness/interfaces/world.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import { inspector } from '../../harness/support/inspector.ts';
+import { readableOutput } from '../../harness/world/shared/listeners.ts';
 import { BreakAt, type Moment } from './break-at.ts';
 
 /** A line that a node has printed. `time` is in nanoseconds on the world's clock. */
@@ -35,26 +36,24 @@ export function debugged<Outcome>(
     breakAt &&
     new BreakAt(breakAt, (node, time) => say(`stopped in node ${node} at ${formatTime(time)}`));
   const before = CONSOLE.map((name) => [name, console[name]]);
-  let flush = (): void => {};
   const watch = (world: World): World => {
-    let [running, shown] = [CLIENTS, 0];
+    const { machines } = world;
+    let running = CLIENTS;
     const print = (node: number, time: number, text: string): void => say({ node, time, text });
     if (showsLogs) {
-      if (world.output !== undefined)
-        world.output.onLine = (text, node, time) => print(node, time, text);
-      flush = () => {
-        for (const { node, time, level, message, fields } of world.logRecords?.slice(shown) ?? [])
-          print(node, time, `${level}: ${message} ${toJson(fields)}`);
-        shown = world.logRecords?.length ?? 0;
-      };
+      readableOutput(world).onLine = (text, node, time) => print(node, time, text);
+      world.on('log', ({ node, time, level, message, fields }) =>
+        print(node, time, `${level}: ${message} ${toJson(fields)}`),
+      );
       // A simulated program has a console of its own. A core gets this one.
       for (const name of CONSOLE)
         console[name] = (...words: unknown[]) => print(running, world.nowNs(), format(...words));
     }
-    if (world.onTurn === undefined)
+    if (!('onTurn' in machines)) {
       say('a run that a model drives has no logs, and cannot stop at a time');
-    world.onTurn?.((node, step) => {
-      flush();
+      return world;
+    }
+    machines.onTurn((node, step) => {
       running = node;
       stop?.turn(node, world.nowNs(), step);
     });
@@ -64,7 +63,6 @@ export function debugged<Outcome>(
     if (port !== undefined) awaitDebugger(port, say);
     return run(watch);
   } finally {
-    flush();
     Object.assign(console, Object.fromEntries(before));
     stop?.close();
     if (port !== undefined) inspector()?.close();

@@ -3,6 +3,7 @@
  * imported from a bundle, so that one run uses one copy of every class.
  */
 
+import { sleep } from '../../base/task.ts';
 import { generatePlan } from '../../harness/generate/generator.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
@@ -141,9 +142,7 @@ export function toSimulationRun(
 function withoutInjection(world: World): World {
   return new Proxy(world, {
     get(target, property) {
-      if (property === 'inject') {
-        return (_: unknown, done: (error?: string) => void) => target.schedule(0, () => done());
-      }
+      if (property === 'inject') return () => sleep(target, 0);
       const value: unknown = Reflect.get(target, property, target);
       return typeof value === 'function' ? value.bind(target) : value;
     },

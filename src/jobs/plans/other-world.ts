@@ -12,6 +12,7 @@ import {
 } from '../../harness/nemesis/faults.ts';
 import { controlsDisks } from '../../harness/plan/behaviour.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
+import { promised } from '../../harness/support/promised.ts';
 import { whyNoFuse } from '../../harness/world/fuse/mount.ts';
 import { isInNamespaces, whyNoNamespaces } from '../../harness/world/namespace/enter.ts';
 import { namespaceLinks } from '../../harness/world/namespace/link-tools.ts';
@@ -35,7 +36,8 @@ export async function abilitiesOf(
   if (name === 'simulation')
     return (await testbed.programWorld?.(plan)) ?? simulationOf(plan, system);
   const world = await testbed.makeWorld(name, plan, (text) => progress.line(text));
-  await new Promise((stopped) => world.stop(stopped));
+  const { error } = await promised(world.stop());
+  if (error !== undefined) throw new Error(error);
   return world;
 }
 
@@ -82,7 +84,7 @@ function inNamespaces({ primitives }: Abilities): Abilities {
   return {
     name: 'namespace',
     primitives: { ...primitives, ...namespaceLinks(), ...diskSupport(whyNoFuse()?.why) },
-    addresses: () => [],
+    machines: { kind: 'real' },
   };
 }
 

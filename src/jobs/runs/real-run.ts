@@ -2,11 +2,13 @@
 
 import { counted } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
+import { hasOutput } from '../../harness/interfaces/machines.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import type { RunStatus } from '../../harness/run/run-status.ts';
 import { selectMessages } from '../../harness/run/trace-violation.ts';
 import { discardNodeFiles, holdNodeFiles } from '../../harness/store/node-files.ts';
+import { readableOutput } from '../../harness/world/shared/listeners.ts';
 import {
   describeNodes,
   describeWorld,
@@ -29,14 +31,13 @@ export async function runForReal(
     const engine = await testbed.importEngine(plan.zoo ?? []);
     const workload = engine.workloads.get(plan.workload) as Workload;
     const world = await testbed.makeWorld(name, plan, (line) => progress.line(line));
-    if (debug !== undefined && world.output === undefined)
-      progress.line('these nodes have no timed logs: use --verbose');
-    if (debug !== undefined && world.output !== undefined)
-      world.output.onLine = (text, node, time) => debug.print({ node, time, text });
+    if (debug !== undefined) {
+      if (!hasOutput(world)) progress.line('these nodes have no timed logs: use --verbose');
+      readableOutput(world).onLine = (text, node, time) => debug.print({ node, time, text });
+    }
     const nodeFiles = plan.file === undefined ? undefined : holdNodeFiles();
-    if (nodeFiles !== undefined) world.leaveFilesIn?.(nodeFiles);
     let run = await new Promise<FinishedRun>((resolve) => {
-      const settings = { now: () => Date.now(), commit, signal };
+      const settings = { now: () => Date.now(), commit, signal, filesFolder: nodeFiles };
       const status = engine.runPlan(plan, world, workload, settings, resolve);
       const said = new Set<string>();
       const sayOnce = (words: string, text: string | undefined): void => {
@@ -53,7 +54,7 @@ export async function runForReal(
         progress.update(`${describeStatus(now)} · ${title}`, { share });
       }, 1_000);
     });
-    const recorder = world.used?.recorder;
+    const recorder = world.services?.recorder;
     if (run.result.verdict === 'violation' && recorder?.messages[0] !== undefined) {
       const messageTrace = selectMessages(recorder, run.result, run.recording);
       run = { ...run, recording: { ...run.recording, messageTrace } };

@@ -14,7 +14,9 @@ import type {
   ServiceProgram,
 } from '../../harness/interfaces/service-program.ts';
 import type { RunningService, ServiceRun } from '../../harness/interfaces/used-services.ts';
+import { failureOf } from '../../harness/interfaces/world-error.ts';
 import { diskSetting } from '../../harness/nemesis/service-faults.ts';
+import { promised } from '../../harness/support/promised.ts';
 import { keepServiceData } from '../../harness/support/service-files.ts';
 import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
 import { ProcessWorld } from '../../harness/world/process/process-world.ts';
@@ -22,6 +24,7 @@ import { type Follower, LinkProxy } from '../../harness/world/real/link-proxy.ts
 import { roundTripMs } from '../../harness/world/real/probes.ts';
 import type { RealWorld } from '../../harness/world/real/real-world.ts';
 import { awaitServing } from '../../harness/world/shared/ensemble.ts';
+import { collectExits, collectOutput } from '../../harness/world/shared/listeners.ts';
 import { makeImageWorld } from '../../jobs/test-file/image-world.ts';
 import { type Login, type Protocol, readerOf, type ServiceDescription } from './description.ts';
 import { endAtNextProbe } from './keep-alive.ts';
@@ -74,43 +77,47 @@ export async function startService(
   const proxies: LinkProxy[] = [];
   const links: (ServiceLink & HostAndPort)[] = [];
   const users = new Set<number>();
+  const { keptIn, name } = run;
+  const filesFolder = keptIn === undefined ? undefined : makeTemporaryFolder('umpire-service-');
+  const exits = collectExits(world);
+  let broken: string | undefined;
+  world.on('broken', (reason) => {
+    broken = reason;
+  });
+  collectOutput(world).onLine = (line) => run.print(line);
   const failure = (): string | undefined => {
-    const [exit] = world.exits();
+    const [exit] = exits;
     return (
-      world.broken() ??
-      (exit && [`it ended with ${exit.reason}`, ...(exit.output ?? [])].join('\n    '))
+      broken ?? (exit && [`it ended with ${exit.reason}`, ...(exit.output ?? [])].join('\n    '))
     );
   };
   const stop = async (): Promise<void> => {
     for (const proxy of proxies) proxy.close();
-    await new Promise((ended) =>
-      world.inject({ action: 'kill', node: 1, graceMs: STOP_MS }, ended),
-    );
-    const { keptIn, name } = run;
-    const left = keptIn && makeTemporaryFolder('umpire-service-');
-    if (left) world.leaveFilesIn(left);
+    // This fails for a server that never started. The world kills the server anyway, and reports if it cannot.
+    await promised(failureOf(world.inject({ action: 'kill', node: 1, graceMs: STOP_MS })));
     try {
-      await unlessFailed((done) => world.stop((_, error) => done(error)));
-      if (left)
-        keepServiceData(join(left, '1/data'), join(keptIn, name), description.openScript?.());
+      const { error } = await promised(world.stop());
+      if (error !== undefined) throw new Error(error);
+      if (keptIn !== undefined && filesFolder !== undefined)
+        keepServiceData(
+          join(filesFolder, '1/data'),
+          join(keptIn, name),
+          description.openScript?.(),
+        );
     } finally {
-      if (left) rmSync(left, { recursive: true, force: true });
+      if (filesFolder !== undefined) rmSync(filesFolder, { recursive: true, force: true });
     }
   };
   try {
-    world.output.onLine = (line) => run.print(line);
-    if (run.cluster[diskSetting(run.name)] === 1) world.expect(['power-loss']);
-    await unlessFailed((done) => world.start(done));
+    const actions = run.cluster[diskSetting(name)] === 1 ? (['power-loss'] as const) : [];
+    await promised(world.start({ actions, filesFolder }));
     const isHopeless = (): boolean => failure() !== undefined || run.isOver();
-    await unlessFailed((done) =>
-      perform(awaitServing(world, [1], START_MS, isHopeless), ({ isServing, seen }) =>
-        done(isServing ? undefined : (failure() ?? seen)),
-      ),
-    );
-    const server = placeOf(world.addresses()[0] as NodeAddress, password);
+    const { isServing, seen } = await promised(awaitServing(world, [1], START_MS, isHopeless));
+    if (!isServing) throw new Error(failure() ?? seen);
+    const server = placeOf(world.machines.addresses()[0] as NodeAddress, password);
     await description.prepare?.(server);
     const idleMs = await description.keepAliveMs?.(server);
-    world.disks.beginWorkload();
+    world.machines.disks.beginWorkload();
     for (let node = 1; node <= run.cluster.nodes; node++) {
       const follow = (): Follower => {
         const own = follower(description.protocol, node, run, (holdsLocks) => {
@@ -127,31 +134,28 @@ export async function startService(
       ...server,
       linkOf: (node) => links[node - 1] as ServiceLink & HostAndPort,
       users: (done) => done([...users]),
-      change: (change, done) =>
-        world.inject(
-          { ...change, node: 1, ...('graceMs' in change && { isForced: true }) },
-          (error) => {
-            if (change.action !== 'start' || error !== undefined) return done(error);
-            Promise.all(proxies.map((proxy) => proxy.accept())).then(
-              () => done(),
-              (cause: unknown) => done(messageOf(cause)),
-            );
-          },
-        ),
+      change(change, done): void {
+        const injection = { ...change, node: 1, ...('graceMs' in change && { isForced: true }) };
+        perform(failureOf(world.inject(injection)), (error) => {
+          if (change.action !== 'start' || error !== undefined) return done(error);
+          Promise.all(proxies.map((proxy) => proxy.accept())).then(
+            () => done(),
+            (cause: unknown) => done(messageOf(cause)),
+          );
+        });
+      },
       refuse(): void {
         for (const proxy of proxies) proxy.refuse();
       },
       isPaused: (done) =>
-        world.probe({ probe: 'process', node: 1 }, (seen) =>
-          done('state' in seen && seen.state === 'paused'),
+        perform(world.probe({ probe: 'process', node: 1 }), ({ state }) =>
+          done(state === 'paused'),
         ),
       whyUnmet: () =>
-        world.disks.whyUnmet({ action: 'power-loss', node: 1 }) &&
+        world.machines.disks.whyUnmet({ action: 'power-loss', node: 1 }) &&
         `${run.name} had written nothing below data`,
       isServing: (done) =>
-        world.probe({ probe: 'mode', node: 1 }, (seen) =>
-          done('mode' in seen && seen.mode === 'equal'),
-        ),
+        perform(world.probe({ probe: 'mode', node: 1 }), ({ mode }) => done(mode === 'equal')),
       operate: (command, done) =>
         void command(server).then(
           (value) => done({ value }),
@@ -173,11 +177,6 @@ export async function startService(
     await stop();
     throw error;
   }
-}
-
-async function unlessFailed(step: (done: (error?: string) => void) => void): Promise<void> {
-  const error = await new Promise<string | undefined>(step);
-  if (error !== undefined) throw new Error(error);
 }
 
 function linkThrough(

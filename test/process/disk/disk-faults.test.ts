@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { defineSystem } from '../../../src/harness/define/define-system.ts';
 import type { Injection } from '../../../src/harness/interfaces/world.ts';
+import { promised } from '../../../src/harness/support/promised.ts';
 import { ProcessWorld } from '../../../src/harness/world/process/process-world.ts';
+import { collectExits } from '../../../src/harness/world/shared/listeners.ts';
 import { bundledDisk, cannotMount, mountsBelow } from '../../support/disk/disks.ts';
 
 const patiently = { timeout: 60_000 };
@@ -28,7 +30,7 @@ async function startNode(script: string) {
     diskProgram: await bundledDisk(),
   });
   let stopped: Promise<string | undefined> | undefined;
-  const stop = () => (stopped ??= new Promise((done) => world.stop((_, error) => done(error))));
+  const stop = () => (stopped ??= promised(world.stop()).then(({ error }) => error));
   onTestFinished(async () => {
     await stop();
     rmSync(directory, { recursive: true });
@@ -37,18 +39,18 @@ async function startNode(script: string) {
   const read = (name: string): string =>
     existsSync(path(name)) ? readFileSync(path(name), 'utf8') : '';
   const logged = (line: RegExp) => expect.poll(() => read('server.log'), patiently).toMatch(line);
-  world.expect(['power-loss']);
-  expect(await new Promise((done) => world.start(done))).toBeUndefined();
+  const exits = collectExits(world);
+  await promised(world.start({ actions: ['power-loss'] }));
   await logged(/up\n$/);
   return {
     world,
+    exits,
     stop,
     path,
     read,
     logged,
-    inject: (injection: Injection) => new Promise((done) => world.inject(injection, done)),
-    probe: (probe: 'disk' | 'disk-failure' | 'damage') =>
-      new Promise((done) => world.probe({ probe, node }, done)),
+    inject: (injection: Injection) => promised(world.inject(injection)),
+    probe: (probe: 'disk' | 'disk-failure' | 'damage') => promised(world.probe({ probe, node })),
   };
 }
 
@@ -57,32 +59,32 @@ const WRITER =
 
 describe.skipIf(cannotMount)('a real node', () => {
   test('that stops at disk errors is started again, and is accused only of another end', async () => {
-    const { world, inject, probe, logged, path } = await startNode(WRITER);
+    const { exits, inject, probe, logged, path } = await startNode(WRITER);
     for (const failure of ['full', 'write', 'flush'] as const) {
-      expect(await inject({ action: 'fail-disk', node, failure })).toBeUndefined();
+      await inject({ action: 'fail-disk', node, failure });
       expect(await probe('disk-failure')).toMatchObject({ state: failure });
       await logged(/stopped after the injected disk error.*\n$/);
-      expect(await inject({ action: 'mend-disk', node })).toBeUndefined();
+      await inject({ action: 'mend-disk', node });
       expect(await probe('disk-failure')).toMatchObject({ state: 'none' });
       await logged(/\nup\n$/);
     }
     writeFileSync(path('quit'), '');
-    await expect.poll(() => world.exits(), patiently).toMatchObject([{ code: 9 }]);
+    await expect.poll(() => exits, patiently).toMatchObject([{ code: 9 }]);
   });
 
   test('that refuses damaged files gets the intact ones back, and they stay after the run', async () => {
-    const { world, inject, probe, logged, read, stop, path } = await startNode(
+    const { exits, inject, probe, logged, read, stop, path } = await startNode(
       '[ -e good ] || echo precious | tee good >data/f; cmp good data/f; echo up; exec sleep 600',
     );
     for (const damage of ['flip', 'truncate', 'older', 'wipe'] as const) {
-      expect(await inject({ action: 'damage', node, damage, seed: 1 })).toBeUndefined();
+      await inject({ action: 'damage', node, damage, seed: 1 });
       expect(await probe('damage')).toMatchObject({ state: 'damaged' });
       await logged(/stopped after the injected disk damage.*\n$/);
-      expect(await inject({ action: 'mend-disk', node })).toBeUndefined();
+      await inject({ action: 'mend-disk', node });
       await logged(/\nup\n$/);
     }
     expect(await stop()).toBeUndefined();
-    expect([world.exits(), mountsBelow(path('')), read('data/f')]).toEqual([[], [], 'precious\n']);
+    expect([exits, mountsBelow(path('')), read('data/f')]).toEqual([[], [], 'precious\n']);
   });
 
   test('is damaged only in the file that a script names', async () => {
@@ -96,14 +98,14 @@ describe.skipIf(cannotMount)('a real node', () => {
     );
     expect(damaged).toEqual(['wal.1']);
     await inject({ ...flip, seed: 1, file: 'snap' });
-    expect(world.disks.whyUnmet({ ...flip, seed: 1 })).toMatch(/path contains "snap"/);
+    expect(world.machines.disks.whyUnmet({ ...flip, seed: 1 })).toMatch(/path contains "snap"/);
   });
 
   test('that accepts an older copy keeps it, so that a checker sees the loss', async () => {
     const { world, inject, read, path } = await startNode(
       '[ -e data/f ] || echo old >data/f; echo up; exec sleep 600',
     );
-    await new Promise((done) => world.agreement(done));
+    await promised(world.probe({ probe: 'agreement' }));
     writeFileSync(path('data/f'), 'new');
     await inject({ action: 'damage', node, damage: 'older', seed: 1 });
     await inject({ action: 'mend-disk', node });
@@ -115,7 +117,7 @@ describe.skipIf(cannotMount)('a real node', () => {
     await inject({ action: 'slow-disk', node, delayMs: 100 });
     expect(((await probe('disk')) as { delayMs: number }).delayMs).toBeGreaterThanOrEqual(100);
     await inject({ action: 'slow-disk', node, delayMs: 3_600_000 });
-    expect(await inject({ action: 'power-loss', node })).toBeUndefined();
+    await inject({ action: 'power-loss', node });
   });
 
   test('that only writes a pid file at each start is met by no fault', async () => {
@@ -126,7 +128,7 @@ describe.skipIf(cannotMount)('a real node', () => {
       { action: 'power-loss', node },
       { action: 'start', node },
     ] as const;
-    world.disks.beginWorkload();
+    world.machines.disks.beginWorkload();
     for (const [fault, heal] of [
       loss,
       loss,
@@ -143,7 +145,7 @@ describe.skipIf(cannotMount)('a real node', () => {
       await probe('disk');
       await inject(heal);
       await logged(/up\n$/);
-      expect(world.disks.whyUnmet(fault)).toMatch(/written nothing|did not flush/);
+      expect(world.machines.disks.whyUnmet(fault)).toMatch(/written nothing|did not flush/);
     }
   });
 
@@ -155,11 +157,10 @@ describe.skipIf(cannotMount)('a real node', () => {
     await inject(full);
     await logged(/ignored/);
     await inject({ action: 'mend-disk', node });
-    expect([world.disks.whyUnmet(full), world.disks.survivorsOfErrors()]).toEqual([
-      undefined,
-      [node],
-    ]);
+    expect([world.machines.disks.whyUnmet(full), world.machines.disks.survivorsOfErrors()]).toEqual(
+      [undefined, [node]],
+    );
     for (const action of ['kill', 'start'] as const) await inject({ action, node });
-    expect(world.disks.survivorsOfErrors()).toEqual([]);
+    expect(world.machines.disks.survivorsOfErrors()).toEqual([]);
   });
 });

@@ -1,6 +1,7 @@
 /** A harness that is about to be killed: two servers in containers, one of them paused; prints its run. */
 
 import { ownerOf } from '../../../src/harness/support/process-owner.ts';
+import { promised } from '../../../src/harness/support/promised.ts';
 import { ContainerWorld } from '../../../src/harness/world/container/container-world.ts';
 import { findEngine } from '../../../src/harness/world/container/docker.ts';
 import { OWNER_LABEL, RUN_LABEL } from '../../../src/harness/world/container/labels.ts';
@@ -21,9 +22,9 @@ const world = new ContainerWorld({
   },
   seed: '5eed',
 });
-world.start(() => {
-  world.inject({ action: 'pause', node: 1 }, () => void printRun());
-});
+await promised(world.start());
+await promised(world.inject({ action: 'pause', node: 1 }));
+await printRun();
 
 async function printRun(): Promise<void> {
   const engine = await findEngine();

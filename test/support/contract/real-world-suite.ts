@@ -42,7 +42,7 @@ export function describeRealWorld(name: string, open: () => World): void {
           ok: true,
           value: { data: new Uint8Array([1]), server: 2 },
         });
-        expect(rig.world.exits()).toEqual([]);
+        expect(rig.exits).toEqual([]);
       } finally {
         const files = await rig.stop();
         expect([...files.keys()]).toEqual(rigSids);

@@ -60,7 +60,7 @@ class SimulatedHost implements ContractHost {
     return new ServerHost({
       stage: this.#stage,
       machine: this.#machine,
-      sid: this.#sid,
+      id: this.#sid,
       incarnation: ++this.#lives,
       core: this.core,
       disk: this.#disk,

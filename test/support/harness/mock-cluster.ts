@@ -1,9 +1,12 @@
 /** Three nodes in virtual time for a system of `defineSystem`, so that tests can wait for minutes at no cost. */
 
 import { setImmediate } from 'node:timers/promises';
+import { now, settled, sleep, type Task } from '../../../src/base/task.ts';
 import type { Role } from '../../../src/harness/define/define-system.ts';
+import type { RealMachines } from '../../../src/harness/interfaces/machines.ts';
 import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';
 import { NO_GAPS } from '../../../src/harness/interfaces/primitives.ts';
+import type { Answer, AnswerTo, Question } from '../../../src/harness/interfaces/questions.ts';
 import type { AskMode, System } from '../../../src/harness/interfaces/system.ts';
 import type { ClientLibrary } from '../../../src/harness/interfaces/system-capabilities.ts';
 import type { Workload } from '../../../src/harness/interfaces/workload.ts';
@@ -12,7 +15,7 @@ import type {
   Injection,
   Probe,
   ProbeResult,
-  ServerFiles,
+  Remains,
   World,
   WorldClient,
 } from '../../../src/harness/interfaces/world.ts';
@@ -20,6 +23,7 @@ import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
 import { runPlan } from '../../../src/harness/run/one-run.ts';
 import { LibraryClient } from '../../../src/harness/world/real/library-client.ts';
+import { RealDisks } from '../../../src/harness/world/real/real-disks.ts';
 
 const nodes: readonly NodeAddress[] = [1, 2, 3].map((node) => ({
   node,
@@ -40,6 +44,16 @@ export const mockSystem = {
 export class MockCluster implements World {
   readonly name = 'process';
   readonly primitives = NO_GAPS;
+  readonly services = undefined;
+  readonly machines: RealMachines = {
+    kind: 'real',
+    disks: new RealDisks(() => {}),
+    held: undefined,
+    addresses: () => nodes,
+    wires: () => undefined,
+    takeLagMs: () => 0,
+    bootstrap: () => now(true),
+  };
   nowMs = 0;
   leader = 1;
   /** The next node takes over when the leader has been out of reach for so long. */
@@ -94,7 +108,7 @@ export class MockCluster implements World {
     return { cancel: () => this.#timers.delete(timer) };
   }
 
-  inject(injection: Injection, done: () => void): void {
+  *inject(injection: Injection): Task {
     const { action, node, from, to } = injection as Injection &
       Record<'node' | 'from' | 'to', number>;
     if (action === 'cut') this.#cuts.add(`${from} ${to}`);
@@ -103,7 +117,7 @@ export class MockCluster implements World {
     else this.#stopped.set(node, action === 'kill' ? 'dead' : 'paused');
     this.disturbedMs = this.nowMs;
     this.#watchLeader();
-    this.schedule(1, done);
+    yield* sleep(this, 1);
   }
 
   #watchLeader(): void {
@@ -121,36 +135,41 @@ export class MockCluster implements World {
     });
   }
 
-  probe(probe: Probe, done: (result: ProbeResult) => void): void {
-    const { node, from, to } = probe as Probe & Record<'node' | 'from' | 'to', number>;
-    const answer = (result: ProbeResult): unknown => this.schedule(1, () => done(result));
-    if (probe.probe === 'link') {
-      answer({ probe: 'link', state: this.#cuts.has(`${from} ${to}`) ? 'blocked' : 'open' });
-    } else if (probe.probe === 'process') {
-      answer({ probe: 'process', state: this.#stopped.get(node) ?? 'running' });
-    } else {
-      const ask = this.#system.questions as AskMode;
-      void ask(nodes[node - 1] as NodeAddress, nodes).then((mode) =>
-        answer({ probe: 'mode', mode }),
-      );
-    }
+  *probe<Asked extends Question>(question: Asked): Task<AnswerTo<Asked>> {
+    return (yield* this.#answer(question)) as AnswerTo<Asked>;
   }
 
-  openClient(spec: ClientSpec): WorldClient {
+  *#answer(question: Question): Task<Answer> {
+    const { probe } = question;
+    if (probe === 'agreement') return { probe, missing: undefined };
+    if (probe === 'used-links') return { probe, links: undefined };
+    if (probe === 'retransmissions') return { probe, counts: new Map() };
+    const result = yield* this.#observe(question);
+    yield* sleep(this, 1);
+    return result;
+  }
+
+  *#observe(question: Question): Task<ProbeResult> {
+    const { probe, node, from, to } = question as Probe & Record<'node' | 'from' | 'to', number>;
+    if (probe === 'link')
+      return { probe, state: this.#cuts.has(`${from} ${to}`) ? 'blocked' : 'open' };
+    if (probe === 'process') return { probe, state: this.#stopped.get(node) ?? 'running' };
+    const ask = this.#system.questions as AskMode;
+    return { probe: 'mode', mode: yield* settled(ask(nodes[node - 1] as NodeAddress, nodes)) };
+  }
+
+  connect(spec: ClientSpec): WorldClient {
     const system = this.#system;
     const library = system.library as ClientLibrary;
     return new LibraryClient({ spec, system, library, nodes, monotonicMs: () => this.nowMs });
   }
 
-  readonly start = (done: () => void): unknown => this.schedule(1, done);
-  readonly stop = (done: (files: ReadonlyMap<number, ServerFiles>) => void): void =>
-    done(new Map());
+  stop(): Task<Remains> {
+    const logs = new Map(nodes.map(({ node }) => [node, [`a warning of node ${node}`]]));
+    return now({ files: new Map(), logs, traceHash: null });
+  }
+
+  readonly start = (): Task => sleep(this, 1);
   readonly nowNs = (): number => Math.round(this.nowMs * 1e6);
-  readonly addresses = (): readonly NodeAddress[] => nodes;
-  readonly serve = (): void => {};
-  readonly onEvent = (): void => {};
-  readonly takeLagMs = (): number => 0;
-  readonly logs = (node: number): string[] => [`a warning of node ${node}`];
-  readonly exits = (): never[] => [];
-  readonly traceHash = (): null => null;
+  readonly on = (): void => {};
 }

@@ -1,9 +1,11 @@
 /** Servers of the AP registry in any world, for scripts. */
 
 import { prngStream } from '../../../src/base/prng.ts';
-import { Ensemble, play, type Script } from '../../../src/experiments/ensemble.ts';
+import { perform, type Task, until } from '../../../src/base/task.ts';
+import { type Ending, Ensemble, play, type Script } from '../../../src/experiments/ensemble.ts';
 import { experimentPlan } from '../../../src/experiments/experiment.ts';
 import type { World } from '../../../src/harness/interfaces/world.ts';
+import { failureOf } from '../../../src/harness/interfaces/world-error.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { SimulationWorld } from '../../../src/harness/world/simulation/simulation-world.ts';
 import { registry } from '../../../src/systems/registry/system.ts';
@@ -54,12 +56,14 @@ export function runRegistries(
     });
     yield* script(registries);
   }
-  world.start((failure) => {
-    if (failure !== undefined) world.stop(() => done(new Error(failure)));
-    else {
-      play(whole(), (ending) =>
-        world.stop(() => done(ending.ok ? undefined : new Error(ending.error))),
-      );
-    }
-  });
+  function* run(): Task<string | undefined> {
+    const failure = yield* failureOf(world.start());
+    const ending: Ending =
+      failure === undefined
+        ? yield* until<Ending>((resume) => play(whole(), resume))
+        : { ok: false, error: failure };
+    const { error } = yield* world.stop();
+    return ending.ok ? error : ending.error;
+  }
+  perform(run(), (error) => done(error === undefined ? undefined : new Error(error)));
 }

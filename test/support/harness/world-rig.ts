@@ -1,15 +1,17 @@
-/** A world of three real servers for tests: its callbacks as promises, and what servers should come to. */
+/** A world of three real servers for tests: its tasks as promises, and what servers should come to. */
 import { expect } from 'vitest';
 import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { Program, ProgramOutcome } from '../../../src/client/core/program.ts';
+import type { AnswerTo, Question } from '../../../src/harness/interfaces/questions.ts';
 import type {
   Injection,
-  Probe,
-  ProbeResult,
+  ServerExit,
   ServerFiles,
   World,
   WorldClient,
 } from '../../../src/harness/interfaces/world.ts';
+import { promised } from '../../../src/harness/support/promised.ts';
+import { collectExits } from '../../../src/harness/world/shared/listeners.ts';
 
 export const rigCluster = {
   nodes: 3,
@@ -45,33 +47,25 @@ export function run(client: WorldClient, program: Program<unknown>): Promise<Pro
 export class WorldRig<W extends World> {
   readonly world: W;
   readonly events: ProtocolEvent[] = [];
+  readonly exits: readonly ServerExit[];
 
   constructor(world: W) {
     this.world = world;
-    world.onEvent((event) => this.events.push(event as ProtocolEvent));
+    this.exits = collectExits(world);
+    world.on('protocol', (event) => this.events.push(event as ProtocolEvent));
   }
 
   async start(): Promise<void> {
-    const error = await new Promise((started) => {
-      this.world.start(started);
-    });
-    expect(error).toBeUndefined();
+    await promised(this.world.start());
     await this.awaitServing(rigSids);
   }
 
-  async inject(injection: Injection): Promise<void> {
-    const error = await new Promise((done) => {
-      this.world.inject(injection, done);
-    });
-    expect(error).toBeUndefined();
+  inject(injection: Injection): Promise<void> {
+    return promised(this.world.inject(injection));
   }
 
-  probe<P extends Probe['probe']>(
-    probe: Extract<Probe, { probe: P }>,
-  ): Promise<Extract<ProbeResult, { probe: P }>> {
-    return new Promise((done) => {
-      this.world.probe(probe, (result) => done(result as Extract<ProbeResult, { probe: P }>));
-    });
+  probe<Asked extends Question>(question: Asked): Promise<AnswerTo<Asked>> {
+    return promised(this.world.probe(question));
   }
 
   link(from: number, to: number): Promise<string> {
@@ -97,13 +91,13 @@ export class WorldRig<W extends World> {
   }
 
   client(id: number, servers: readonly number[]): WorldClient {
-    return this.world.openClient({ id, servers, sessionTimeoutMs: 4000, label: `c${id}` });
+    return this.world.connect({ id, servers, sessionTimeoutMs: 4000, label: `c${id}` });
   }
 
-  stop(): Promise<ReadonlyMap<number, ServerFiles>> {
-    return new Promise((stopped) => {
-      this.world.stop(stopped);
-    });
+  async stop(): Promise<ReadonlyMap<number, ServerFiles>> {
+    const { files, error } = await promised(this.world.stop());
+    expect(error).toBeUndefined();
+    return files;
   }
 
   async #modes(nodes: readonly number[]): Promise<readonly string[]> {

@@ -2,6 +2,8 @@
  * A harness that is about to be killed: starts two nodes in namespaces, pauses one and prints a line. Its argument is a
  * text that is in the command line of each of its processes. An interrupt ends it with code 77.
  */
+
+import { promised } from '../../../src/harness/support/promised.ts';
 import { enterNamespaces } from '../../../src/harness/world/namespace/enter.ts';
 import { NamespaceWorld } from '../../../src/harness/world/namespace/namespace-world.ts';
 import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
@@ -17,8 +19,6 @@ const world = new NamespaceWorld({
   seed: '5eed',
   system: { ...zookeeper, program: () => ({ command: ['sh', '-c', script] }) },
 });
-world.start((failure) => {
-  world.inject({ action: 'pause', node: 1 }, (error) => {
-    process.stdout.write(`${failure ?? error ?? 'up'}\n`);
-  });
-});
+await promised(world.start());
+await promised(world.inject({ action: 'pause', node: 1 }));
+process.stdout.write('up\n');

@@ -1,6 +1,7 @@
 /** A harness that is about to be killed: prints its servers' pids, one of them stopped, and waits. */
 
 import { readdirSync, readFileSync } from 'node:fs';
+import { promised } from '../../../src/harness/support/promised.ts';
 import { ProcessWorld } from '../../../src/harness/world/process/process-world.ts';
 import { umpireProcesses } from '../../../src/systems/zookeeper/system.ts';
 
@@ -18,19 +19,17 @@ const world = new ProcessWorld({
   system: umpireProcesses(serverFile),
   directory,
 });
-world.start(() => {
-  world.inject({ action: 'pause', node: 1 }, () => {
-    const pids = readdirSync('/proc').filter((name) => {
-      if (!/^\d+$/.test(name)) return false;
-      try {
-        return readFileSync(`/proc/${name}/cmdline`, 'latin1').includes(serverFile) &&
-          Number(name) !== process.pid
-          ? readFileSync(`/proc/${name}/cmdline`, 'latin1').includes('zoo.cfg')
-          : false;
-      } catch {
-        return false;
-      }
-    });
-    process.stdout.write(`${JSON.stringify(pids.map(Number))}\n`);
-  });
+await promised(world.start());
+await promised(world.inject({ action: 'pause', node: 1 }));
+const pids = readdirSync('/proc').filter((name) => {
+  if (!/^\d+$/.test(name)) return false;
+  try {
+    return readFileSync(`/proc/${name}/cmdline`, 'latin1').includes(serverFile) &&
+      Number(name) !== process.pid
+      ? readFileSync(`/proc/${name}/cmdline`, 'latin1').includes('zoo.cfg')
+      : false;
+  } catch {
+    return false;
+  }
 });
+process.stdout.write(`${JSON.stringify(pids.map(Number))}\n`);

@@ -1,9 +1,12 @@
 /** A simulated ensemble whose members change while it runs. Servers 1 to `members` are in it at first, the others can join. */
 import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
+import { perform } from '../../../src/base/task.ts';
 import type { ConfigChange, Program, ProgramOutcome } from '../../../src/client/core/program.ts';
 import { toText, zk } from '../../../src/client/core/zk.ts';
-import type { Injection, WorldClient } from '../../../src/harness/interfaces/world.ts';
+import type { Injection, ServerExit, WorldClient } from '../../../src/harness/interfaces/world.ts';
+import { failureOf } from '../../../src/harness/interfaces/world-error.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
+import { collectExits } from '../../../src/harness/world/shared/listeners.ts';
 import { SimulationWorld } from '../../../src/harness/world/simulation/simulation-world.ts';
 import type { ServerConfig } from '../../../src/server/core/context/config.ts';
 import { parseProperties } from '../../../src/server/core/context/java-properties.ts';
@@ -25,6 +28,7 @@ export interface Changeable {
 
 export class ChangingEnsemble {
   readonly world: SimulationWorld;
+  readonly exits: readonly ServerExit[];
   readonly events: ProtocolEvent[] = [];
   #nextClient = 1;
 
@@ -50,8 +54,9 @@ export class ChangingEnsemble {
       },
     };
     this.world = new SimulationWorld({ plan: planOf(seed, nodes), system });
-    this.world.onEvent((event) => this.events.push(event as unknown as ProtocolEvent));
-    this.world.start(() => undefined);
+    this.exits = collectExits(this.world);
+    this.world.on('protocol', (event) => this.events.push(event as unknown as ProtocolEvent));
+    perform(this.world.start(), () => {});
   }
 
   get nowMs(): number {
@@ -76,7 +81,7 @@ export class ChangingEnsemble {
 
   client(...servers: readonly number[]): WorldClient {
     const id = this.#nextClient++;
-    return this.world.openClient({ id, servers, sessionTimeoutMs: 4000, label: `${id}` });
+    return this.world.connect({ id, servers, sessionTimeoutMs: 4000, label: `${id}` });
   }
 
   /** Runs a program on a client of its own. */
@@ -103,7 +108,8 @@ export class ChangingEnsemble {
 
   inject(injection: Injection): void {
     let isDone = false;
-    this.world.inject(injection, () => {
+    // A server that the test kills may have ended already. The test sees that in `exits`.
+    perform(failureOf(this.world.inject(injection)), () => {
       isDone = true;
     });
     this.until(() => isDone);

@@ -125,7 +125,7 @@ export function runRandomly(seed: string, hasGroups = false): RandomRun {
 }
 
 function judge(ensemble: ChangingEnsemble, written: readonly string[]): readonly string[] {
-  const problems = ensemble.world.exits().map(({ node, reason }) => `server ${node}: ${reason}`);
+  const problems = ensemble.exits.map(({ node, reason }) => `server ${node}: ${reason}`);
   const names = readAll(ensemble);
   if (names === undefined) return [...problems, 'no write was possible after the heal'];
   const lost = written.filter((one) => !names.has(one));

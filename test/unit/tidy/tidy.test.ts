@@ -276,6 +276,12 @@ describe('the house is tidy', () => {
     expect(problems).toEqual([]);
   });
 
+  test("the worlds use none of ZooKeeper's words", () => {
+    const words = /\bsids?(\b|[A-Z_])|Sids?(\b|[A-Z])|[zZ]xid|[lL]earner|[tT]ick_?[tT]ime/;
+    const worlds = sources.filter(({ path }) => path.startsWith('src/harness/world/'));
+    expect(worlds.filter(({ text }) => words.test(text)).map(({ path }) => path)).toEqual([]);
+  });
+
   test('no source imports an entry point', () => {
     expect(importsOfEntryPoints(sources)).toEqual([]);
   });
@@ -283,7 +289,7 @@ describe('the house is tidy', () => {
   // A new member needs two users. It belongs to an optional capability, unless every system needs it.
   test.each([
     ['System', 10, 54],
-    ['World', 14, 36],
+    ['World', 12, 12],
     ['Workload', 9, 33],
     ['FaultKind', 12, 12],
   ])('%s keeps %i members of its own, and %i with the inherited ones', (name, core, total) => {

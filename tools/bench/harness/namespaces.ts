@@ -3,6 +3,8 @@
  * Exit 1 where the median of the starts is above two seconds. Needs a host on which `umpire doctor` finds namespaces.
  */
 import { loadavg } from 'node:os';
+import type { Task } from '../../../src/base/task.ts';
+import { promised } from '../../../src/harness/support/promised.ts';
 import { enterNamespaces } from '../../../src/harness/world/namespace/enter.ts';
 import { NamespaceWorld } from '../../../src/harness/world/namespace/namespace-world.ts';
 import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
@@ -26,17 +28,16 @@ async function measure(nodes: number): Promise<Figures> {
     // Servers take as long as they like. Here only the world counts.
     system: { ...zookeeper, program: () => ({ command: ['sleep', '60'] }) },
   });
-  const timed = async (act: (done: (result?: unknown) => void) => void): Promise<number> => {
+  const timed = async (task: Task<unknown>): Promise<number> => {
     const startMs = performance.now();
-    const failure = await new Promise(act);
-    if (typeof failure === 'string') throw new Error(failure);
+    await promised(task);
     return performance.now() - startMs;
   };
   return {
-    start: await timed((done) => world.start(done)),
-    cut: await timed((done) => world.inject({ action: 'cut', from: 1, to: 2 }, done)),
-    proof: await timed((done) => world.probe({ probe: 'link', from: 1, to: 2 }, done)),
-    stop: await timed((done) => world.stop(done)),
+    start: await timed(world.start()),
+    cut: await timed(world.inject({ action: 'cut', from: 1, to: 2 })),
+    proof: await timed(world.probe({ probe: 'link', from: 1, to: 2 })),
+    stop: await timed(world.stop()),
   };
 }
 

@@ -69,9 +69,9 @@ export class Capture {
     if (doubt !== undefined) {
       for (const link of this.#links.values()) tap.connection(link, 1, 2).gap('forward', doubt);
     }
-    const sids = new Map([...this.#agents].map(([sid, { address }]) => [address, sid]));
+    const nodes = new Map([...this.#agents].map(([node, { address }]) => [address, node]));
     const reassembly = new Reassembly((from, to) => {
-      const [dialler, acceptor] = [sids.get(hostOf(from)), sids.get(hostOf(to))];
+      const [dialler, acceptor] = [nodes.get(hostOf(from)), nodes.get(hostOf(to))];
       const link = this.#links.get(Number(to.slice(hostOf(to).length + 1)));
       if (link === undefined || dialler === undefined || acceptor === undefined) return undefined;
       return tap.connection(link, dialler, acceptor);

@@ -128,9 +128,9 @@ export class ContainerNetwork implements PeerNetwork {
       );
   }
 
-  #agent(sid: number): ContainerAgent {
-    const agent = this.#agents.get(sid);
-    if (agent === undefined) throw new Error(`there is no server ${sid}`);
+  #agent(node: number): ContainerAgent {
+    const agent = this.#agents.get(node);
+    if (agent === undefined) throw new Error(`there is no server ${node}`);
     return agent;
   }
 }

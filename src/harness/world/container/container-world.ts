@@ -86,7 +86,7 @@ export interface ContainerWorldOptions extends RealWorldOptions {
 
 export class ContainerWorld extends RealWorld {
   readonly name = 'container';
-  readonly used = new UsedServices();
+  override readonly services = new UsedServices();
   readonly #containerOptions: ContainerWorldOptions;
   #launched: Launched | undefined;
 
@@ -101,7 +101,7 @@ export class ContainerWorld extends RealWorld {
     return { ...host.support, ...clientSupport(system) };
   }
 
-  override environment(): Readonly<Record<string, string>> {
+  protected override environment(): Readonly<Record<string, string>> {
     const { host, system } = this.#containerOptions;
     if (system.image !== undefined) return { image: system.image };
     if (system.compose !== undefined)
@@ -118,22 +118,18 @@ export class ContainerWorld extends RealWorld {
     return { ...super.environment(), 'wires tapped': tapped };
   }
 
-  override broken(): string | undefined {
-    return this.used.failure() ?? super.broken();
-  }
-
   protected async prepare(): Promise<Launched> {
     const { host, cluster } = this.#containerOptions;
     const { directory, held } = this;
     const onExit = (exit: Omit<ServerExit, 'time'>): void => this.serverEnded(exit);
     const startServices = (at: string): Promise<UsedServices> =>
-      this.startServices(this.used, at).then(() => this.used);
+      this.startServices(this.services, at).then(() => this.services);
     this.#launched = await host.launch({ cluster, directory, held, onExit, startServices });
     this.nodes = this.#launched.nodes ?? [];
     return this.#launched;
   }
 
   protected async release(): Promise<void> {
-    await allEnded([this.used.stop(), this.#launched?.release()]);
+    await allEnded([this.services.stop(), this.#launched?.release()]);
   }
 }

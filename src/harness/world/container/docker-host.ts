@@ -47,8 +47,8 @@ export interface DockerHostOptions {
   readonly engine: Engine;
   /** The image of agents. */
   readonly toolsImage: string;
-  /** The program that runs as server `sid`. */
-  readonly serverOf: (sid: number) => ServerImage;
+  /** The program that runs as this node. */
+  readonly serverOf: (node: number) => ServerImage;
   /** The bundle of watchdog-main.ts. */
   readonly watchdogFile: string;
   /** A reason not to move clocks, in addition to missing features of the host. */
@@ -175,15 +175,15 @@ class Run {
   }
 
   /** Makes the network of this run, with an agent for each server. The engine chooses subnet and ports. */
-  async #startAgents(sids: readonly number[], publishedPort: number): Promise<ContainerAgent[]> {
+  async #startAgents(numbers: readonly number[], publishedPort: number): Promise<ContainerAgent[]> {
     const { engine, toolsImage, morePorts = {} } = this.#options;
     const network = `umpire-${this.#id}`;
     await engine.docker.createNetwork({ Name: network, Labels: this.#labels });
-    const started = sids.map((sid) =>
+    const started = numbers.map((node) =>
       ContainerAgent.start({
         docker: engine.docker,
         image: toolsImage,
-        name: `${network}-${sid}-agent`,
+        name: `${network}-${node}-agent`,
         labels: this.#labels,
         network,
         publishedPort,
@@ -220,13 +220,13 @@ class Run {
     const { system, compose, morePorts } = this.#options;
     const { ports, linkProbe, decodeWire } = system;
     const [[, clientPort] = ['', 0], ...peerPorts] = Object.entries(ports);
-    const sids = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
+    const numbers = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
     const isOfUser = (system.image ?? compose) !== undefined;
     if (isOfUser)
       this.#reclaim = () => reclaim(request.directory, findings.access, this.#helper('files'));
     const started = await (compose
       ? this.#createProject(compose, join(request.directory, 'compose'), findings.access)
-      : this.#startAgents(sids, clientPort));
+      : this.#startAgents(numbers, clientPort));
     const agents = new Map(started.map((agent, index) => [index + 1, agent]));
     const { gateway } = started[0] as ContainerAgent;
     // Clients dial the nodes by the addresses that their peers use, because many systems hand these out.
@@ -244,9 +244,9 @@ class Run {
       .map((node) => used?.addTo(node) ?? node);
     if (used !== undefined) this.#project?.watchOthers(used, started);
     const servers: ServerContainer[] = [];
-    for (const [sid, agent] of agents) {
-      const peers = (await held?.add(sid, nodes, agent.relay, '127.0.0.1')) ?? nodes;
-      servers.push(this.#makeServer(sid, agent, peers, request, findings.access));
+    for (const [node, agent] of agents) {
+      const peers = (await held?.add(node, nodes, agent.relay, '127.0.0.1')) ?? nodes;
+      servers.push(this.#makeServer(node, agent, peers, request, findings.access));
     }
     this.#attached.push(...servers);
     if (isOfUser) {
@@ -308,7 +308,7 @@ class Run {
   }
 
   #makeServer(
-    sid: number,
+    node: number,
     agent: ContainerAgent,
     peers: readonly NodeAddress[],
     { cluster, directory, onExit }: LaunchRequest,
@@ -316,20 +316,20 @@ class Run {
   ): ServerContainer {
     const { engine, serverOf, system, clockMissing } = this.#options;
     const { ports, questions } = system;
-    const server = serverOf(sid);
-    const own = peers.find(({ node }) => node === sid) as NodeAddress;
+    const server = serverOf(node);
+    const own = peers.find((peer) => peer.node === node) as NodeAddress;
     return new ServerContainer({
       docker: engine.docker,
-      adoption: this.#project?.adoptionOf(sid),
+      adoption: this.#project?.adoptionOf(node),
       questions,
-      sid,
-      directory: join(directory, `server-${sid}`),
+      node,
+      directory: join(directory, `server-${node}`),
       access,
       agent,
       clientPort: Object.values(ports)[0] ?? 0,
       ports: agent.ports,
       server,
-      name: `umpire-${this.#id}-${sid}`,
+      name: `umpire-${this.#id}-${node}`,
       labels: this.#labels,
       starts: new NodeStarts((start) => server.program(own, peers, cluster, start)),
       hasFakeClock: server.isTraced && clockMissing === undefined,

@@ -54,7 +54,7 @@ export interface Adoption {
 export interface ServerContainerOptions {
   readonly adoption?: Adoption | undefined;
   readonly docker: Docker;
-  readonly sid: number;
+  readonly node: number;
   /** Its own; made here. */
   readonly directory: string;
   readonly agent: ContainerAgent;
@@ -85,7 +85,7 @@ interface Life {
 }
 
 export class ServerContainer implements RealServer {
-  readonly sid: number;
+  readonly node: number;
   readonly clientHost: string;
   readonly clientPort: number;
   readonly ports: Readonly<Record<string, number>>;
@@ -105,9 +105,9 @@ export class ServerContainer implements RealServer {
   #restarts = 0;
 
   constructor(options: ServerContainerOptions) {
-    const { directory, sid, starts } = options;
+    const { directory, node, starts } = options;
     this.#options = options;
-    this.sid = sid;
+    this.node = node;
     // Docker publishes the clients' port on loopback. Clients of a user's image dial the container itself.
     const isDirect = options.server.isOfUser === true;
     this.clientHost = isDirect ? options.agent.address : '127.0.0.1';
@@ -143,7 +143,7 @@ export class ServerContainer implements RealServer {
     this.#isHeldDown = false;
     this.#restarts = 0;
     void this.#settled.then(() => {
-      if (this.#life !== undefined) done(`server ${this.sid} runs already`);
+      if (this.#life !== undefined) done(`server ${this.node} runs already`);
       else settle(this.#start(variant), done);
     });
   }
@@ -187,7 +187,7 @@ export class ServerContainer implements RealServer {
       // Compose may not have started it yet.
       if ((await killed) === undefined && (await container.inspect()).State.Status === 'created')
         this.close();
-      else await awaitEngine(`kill server ${this.sid}`, life.streams.ended);
+      else await awaitEngine(`kill server ${this.node}`, life.streams.ended);
     };
     settle(ended(), done);
   }
@@ -366,7 +366,7 @@ export class ServerContainer implements RealServer {
       return;
     }
     const signal = code > SIGNAL_BASE ? String(code - SIGNAL_BASE) : undefined;
-    this.#options.onExit(this.log.describeExit(this.sid, code, signal));
+    this.#options.onExit(this.log.describeExit(this.node, code, signal));
   }
 
   #container(): Docker.Container {

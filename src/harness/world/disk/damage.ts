@@ -1,7 +1,7 @@
 /** Chooses the damage to the files of a stopped node. Each world carries it out on its own disk. */
 import { Prng } from '../../../base/prng.ts';
+import type { DurableFile } from '../../interfaces/machines.ts';
 import type { DamageKind } from '../../interfaces/world.ts';
-import type { DurableFile } from '../../interfaces/world-capabilities.ts';
 
 type ReadableFile = Pick<DurableFile, 'sizeBytes' | 'read'>;
 

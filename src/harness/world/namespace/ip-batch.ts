@@ -3,6 +3,7 @@
  * namespace of its own. The namespace exists as long as the process, or any other process in it.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { required } from '../../../base/assert.ts';
 
 /** Prints one line, so that the end of the commands before it is known. */
 const MARK = 'link show dev lo';
@@ -50,7 +51,7 @@ export class IpBatch {
   }
 
   get pid(): number {
-    return this.#ip.pid ?? 0;
+    return required(this.#ip.pid, 'the process id of ip');
   }
 
   /** Rejects with the text of `ip` if a command fails. The others are carried out all the same. */

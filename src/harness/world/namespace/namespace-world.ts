@@ -33,7 +33,7 @@ export class NamespaceWorld extends ChildWorld {
     super(options, false);
   }
 
-  override environment(): Readonly<Record<string, string>> {
+  protected override environment(): Readonly<Record<string, string>> {
     const reported = super.environment();
     if (this.tap === undefined) return reported;
     return { ...reported, 'wires tapped': 'client alone: nodes speak to each other directly' };
@@ -50,7 +50,7 @@ export class NamespaceWorld extends ChildWorld {
     const { cluster, system } = this.options;
     const network = await NamespaceNetwork.open(cluster.nodes, this.options.interceptorProgram);
     this.#network = network;
-    await this.startServices(this.used, network.harnessAddress);
+    await this.startServices(this.services, network.harnessAddress);
     const seen = Array.from({ length: cluster.nodes }, (_, index): NodeAddress => {
       const host = network.addressOf(index + 1);
       const { ports } = system;

@@ -47,7 +47,7 @@ export class ProcessWorld extends ChildWorld {
 
   protected async prepare(): Promise<{ servers: readonly ServerProcess[]; network: PeerLinks }> {
     const { cluster, system } = this.options;
-    await this.startServices(this.used, LOOPBACK);
+    await this.startServices(this.services, LOOPBACK);
     const names = Object.keys(system.ports);
     const free = await findFreePorts(cluster.nodes * names.length);
     const peers = Array.from({ length: cluster.nodes }, (_, index): PeerAddress => {

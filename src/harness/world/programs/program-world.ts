@@ -2,29 +2,32 @@
 
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { RandomStreams } from '../../../base/prng.ts';
+import { now, type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { Fingerprint, ProgramMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
+import type { Links, Retransmissions } from '../../interfaces/questions.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import type {
   ClientSpec,
   DrivenWorld,
   Injection,
+  Preparation,
   Probe,
   ProbeResult,
-  ServerExit,
-  ServerFiles,
+  Remains,
   WorldClient,
 } from '../../interfaces/world.ts';
 import { CLIENTS } from '../../interfaces/world.ts';
+import { untilCarriedOut, WorldError } from '../../interfaces/world-error.ts';
 import { type MessageRecorder, TEST_ENDPOINT } from '../../messages/message-trace.ts';
 import { exitReason } from '../../output/last-words.ts';
-import { TimedOutput } from '../../output/timed-output.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { ListingWorld } from '../shared/listing-world.ts';
+import { BaseWorld } from '../shared/base-world.ts';
+import { readableOutput } from '../shared/listeners.ts';
 import { NodeStarts } from '../shared/node-starts.ts';
 import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
@@ -56,10 +59,11 @@ const LAST_LINES = 200;
 
 const hostnameOf = (node: number): string => (node === CLIENTS ? 'test' : `n${node}`);
 
-export class ProgramWorld extends ListingWorld implements DrivenWorld {
+export class ProgramWorld extends BaseWorld implements DrivenWorld {
   readonly name = 'simulation';
-  readonly output = new TimedOutput();
-  readonly used = new UsedServices();
+  readonly machines: ProgramMachines;
+  override readonly services = new UsedServices();
+  readonly #output = readableOutput(this);
   readonly #options: ProgramWorldOptions;
   readonly #site: Site;
   readonly #computers: readonly Computer[];
@@ -67,7 +71,6 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
   readonly #modules: readonly SimulatedModule[] = [];
   readonly #starts = new Map<number, NodeStarts>();
   readonly #test: TestProcess;
-  readonly #exits: ServerExit[] = [];
   #addresses: readonly NodeAddress[];
   #isInstalled = false;
   #afterStop: (() => void) | undefined;
@@ -88,6 +91,14 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       watch,
       patch: patchGlobals,
     });
+    this.machines = {
+      kind: 'programs',
+      streams: this.#site.streams,
+      drive: (isDone) => this.#drive(isDone),
+      fingerprint: () => this.#fingerprint(),
+      onTurn: (listener) => this.#onTurn(listener),
+      bootstrap: () => this.#test.bootstrap(),
+    };
     this.#computers = Array.from({ length: plan.cluster.nodes }, (_, index) =>
       this.#addComputer(index + 1, { name: `node ${index + 1}`, hostname: hostnameOf(index + 1) }),
     );
@@ -113,23 +124,19 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     }));
   }
 
-  get streams(): RandomStreams {
-    return this.#site.streams;
-  }
-
   /** True if a program did not get something that it may have needed. */
   get hasLack(): boolean {
     return this.#site.lack !== undefined;
   }
 
-  drive(isDone: () => boolean): string | undefined {
+  #drive(isDone: () => boolean): string | undefined {
     const failure = this.#site.drive(() => isDone() || this.#afterStop !== undefined);
     // The checkers run here, with the real globals and without the limit for one callback.
     if (failure === undefined) this.#afterStop?.();
     return failure?.replace(/\.$/, '');
   }
 
-  onTurn(listener: (node: number) => void): void {
+  #onTurn(listener: (node: number) => void): void {
     this.#site.onTurn = (own) =>
       listener(this.#computers.findIndex(({ machine }) => machine === own) + 1);
   }
@@ -142,46 +149,46 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     return this.#site.queue.after(Math.round(delayMs * 1000), action);
   }
 
-  start(done: Done): void {
-    const { system, loadSystem } = this.#options;
-    this.#test.load(loadSystem, (unloaded) => {
-      if (unloaded !== undefined) return done(unloaded);
-      const site = new ProgramServiceSite(
-        this.#site,
-        this.#computers.map(({ machine }) => machine),
-        (name, line) => this.output.add(CLIENTS, this.nowNs(), line, name),
-        this.#options.servicesFolder,
+  *start({ externals = new Map() }: Preparation = {}): Task {
+    const { system, loadSystem, servicesFolder } = this.#options;
+    for (const target of externals.keys()) {
+      this.#site.fail(
+        `the workload has the service ${target}, which cannot be simulated`,
+        'Use --world process.',
       );
-      this.used.simulate(system.uses, site, (unserved) => {
-        if (unserved !== undefined) return done(unserved);
-        this.#addresses = this.#addresses.map((address) => this.used.addTo(address));
-        done(this.#addresses.map(({ node }) => this.#startNode(node)).find(Boolean));
-      });
-    });
+    }
+    yield* untilCarriedOut((done) => this.#test.load(loadSystem, done));
+
+    const site = new ProgramServiceSite(
+      this.#site,
+      this.#computers.map(({ machine }) => machine),
+      (source, line) => this.emit('output', { node: CLIENTS, line, source }),
+      servicesFolder,
+    );
+    yield* untilCarriedOut((done) => this.services.simulate(system.uses, site, done));
+
+    this.#addresses = this.#addresses.map((address) => this.services.addTo(address));
+    const failure = this.#addresses.map(({ node }) => this.#startNode(node)).find(Boolean);
+    if (failure !== undefined) throw new WorldError(failure);
   }
 
-  bootstrap(done: (answer: boolean | string) => void): void {
-    this.#test.bootstrap(done);
+  protected override *missingAgreement(): Task<string | undefined> {
+    const missing = yield* until<string | undefined>((done) => this.#test.askReady(done));
+    // As on the disks of the real worlds, the files of the first start have been written back by now.
+    if (missing === undefined && !this.#isInstalled && this.#options.system.disk !== 'strict') {
+      this.#isInstalled = true;
+      for (const { files } of this.#computers) files.flushAll();
+    }
+    return missing;
   }
 
-  agreement(done: (missing: string | undefined) => void): void {
-    this.#test.askReady((missing) => {
-      // As on the disks of the real worlds, the files of the first start have been written back by now.
-      if (missing === undefined && !this.#isInstalled && this.#options.system.disk !== 'strict') {
-        this.#isInstalled = true;
-        for (const { files } of this.#computers) files.flushAll();
-      }
-      done(missing);
-    });
+  connect(spec: ClientSpec): WorldClient {
+    return this.#test.connect(spec);
   }
 
-  openClient(spec: ClientSpec): WorldClient {
-    return this.#test.openClient(spec);
-  }
-
-  override inject(injection: Injection, done: Done): void {
+  protected override carryOut(injection: Injection, done: Done): void {
     this.#site.hash.value(injection);
-    super.inject(injection, (error) => this.schedule(0, () => done(error)));
+    super.carryOut(injection, (error) => this.schedule(0, () => done(error)));
   }
 
   protected listPrimitives(): Primitives {
@@ -256,9 +263,9 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     };
   }
 
-  usedLinks(done: (links: readonly (readonly [number, number])[]) => void): void {
+  protected override usedLinks(): Task<Links> {
     const machines = [...this.#computers.map(({ machine }) => machine).entries()];
-    done(
+    return now(
       machines.flatMap(([from, one]) =>
         machines
           .filter(([to, other]) => to !== from && this.#site.network.hasDialled(one, other))
@@ -267,8 +274,8 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     );
   }
 
-  retransmissions(done: (counts: ReadonlyMap<unknown, number>) => void): void {
-    done(this.#site.network.retransmissions());
+  protected override retransmissions(): Task<Retransmissions> {
+    return now(this.#site.network.retransmissions());
   }
 
   protected probeMode(node: number, done: (result: ProbeResult) => void): void {
@@ -322,58 +329,37 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     ask(guest, PROBE_MS, read, (answer) => ('value' in answer ? done(answer.value) : silent()));
   }
 
-  serve(target: string): void {
-    this.#site.fail(
-      `the workload has the service ${target}, which cannot be simulated`,
-      'Use --world process.',
-    );
-  }
-
-  /** Ordinary programs report no protocol events. */
-  onEvent(): void {}
-
-  takeLagMs(): number {
-    return 0;
-  }
-
-  broken(): string | undefined {
-    return this.used.failure();
-  }
-
-  logs(node: number): readonly string[] {
-    return this.output
+  #lastLines(node: number): readonly string[] {
+    return this.#output
       .lines()
       .filter((line) => line.node === node)
       .slice(-LAST_LINES)
       .map(({ text }) => text);
   }
 
-  exits(): readonly ServerExit[] {
-    return this.#exits;
+  *stop(): Task<Remains> {
+    yield* until((resume) => {
+      this.#afterStop = resume;
+    });
+    const logs = new Map(this.#addresses.map(({ node }) => [node, this.#lastLines(node)]));
+    return { files: new Map(), logs, ...this.#fingerprint() };
   }
 
-  stop(done: (files: ReadonlyMap<number, ServerFiles>) => void): void {
-    this.#afterStop = () => done(new Map());
-  }
-
-  traceHash(): string {
-    return this.#site.hash.hex();
-  }
-
-  environment(): Readonly<Record<string, string>> {
-    return versionsOf(this.#site.sources, this.#site.servers);
+  #fingerprint(): Fingerprint {
+    const { hash, sources, servers } = this.#site;
+    return { traceHash: hash.hex(), environment: versionsOf(sources, servers) };
   }
 
   #addComputer(node: number, names: Pick<ComputerOptions, 'name' | 'hostname'>): Computer {
     return new Computer(this.#site, {
       ...names,
       disk: this.#options.system.disk,
-      print: (line) => this.output.add(node, this.nowNs(), line),
+      print: (line) => this.emit('output', { node, line }),
       onExit: (exit) => {
-        const output = this.logs(node).slice(-30);
+        const output = this.#lastLines(node).slice(-30);
         // The reason of a crash is its error already.
         const why = exit.isCrash || output.length === 0 ? {} : exitReason(exit.reason, output);
-        this.#exits.push({ node, time: this.nowNs(), ...exit, ...why, output });
+        this.emit('exit', { node, time: this.nowNs(), ...exit, ...why, output });
       },
     });
   }

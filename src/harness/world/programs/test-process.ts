@@ -2,11 +2,13 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { inspect } from 'node:util';
+import { type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { ClientLibrary } from '../../interfaces/system-capabilities.ts';
 import type { ClientSpec, Mode, ProbeResult, WorldClient } from '../../interfaces/world.ts';
+import { WorldError } from '../../interfaces/world-error.ts';
 import { LibraryClient } from '../real/library-client.ts';
 import { modeResultOf } from '../shared/ensemble.ts';
 import type { Guest } from './guest.ts';
@@ -90,13 +92,13 @@ export class TestProcess {
     );
   }
 
-  bootstrap(done: (answer: boolean | string) => void): void {
-    ask(
-      this.#guest,
-      LOAD_MS,
-      () => this.#system.bootstrap?.(this.#nodes()) ?? true,
-      (answer) => done('error' in answer ? messageOf(answer.error) : answer.value),
+  *bootstrap(): Task<boolean> {
+    const question = () => this.#system.bootstrap?.(this.#nodes()) ?? true;
+    const answer = yield* until<Answer<boolean>>((done) =>
+      ask(this.#guest, LOAD_MS, question, done),
     );
+    if ('error' in answer) throw new WorldError(messageOf(answer.error));
+    return answer.value;
   }
 
   askReady(done: (missing: string | undefined) => void): void {
@@ -111,7 +113,7 @@ export class TestProcess {
     );
   }
 
-  openClient(spec: ClientSpec): WorldClient {
+  connect(spec: ClientSpec): WorldClient {
     const guest = this.#guest;
     const { queue } = guest.site;
     const client = new LibraryClient({

@@ -38,7 +38,7 @@ export interface Placement
 }
 
 export abstract class ChildWorld extends RealWorld {
-  readonly used = new UsedServices();
+  override readonly services = new UsedServices();
   protected readonly options: RealWorldOptions;
   readonly #servers: ServerProcess[] = [];
   readonly #relays: SocketRelay[] = [];
@@ -78,7 +78,7 @@ export abstract class ChildWorld extends RealWorld {
     const channels = placements.map(() => (module === undefined ? undefined : new ModuleChannel()));
     const command = module && { command: moduleCommand(resolve(folder, module), nodeCommand) };
     this.nodes = placements.map(({ seen }, index) => ({
-      ...this.used.addTo(seen[index] as NodeAddress),
+      ...this.services.addTo(seen[index] as NodeAddress),
       ...(module && { call: channels[index]?.call }),
     }));
     for (const [index, { seen, ...surroundings }] of placements.entries()) {
@@ -89,7 +89,7 @@ export abstract class ChildWorld extends RealWorld {
       });
       const server = new ServerProcess({
         ...surroundings,
-        sid: self.node,
+        node: self.node,
         directory: join(this.directory, `server-${self.node}`),
         clientHost: self.clientHost,
         clientPort: self.ports[clientPort] as number,
@@ -105,13 +105,9 @@ export abstract class ChildWorld extends RealWorld {
     return this.#servers;
   }
 
-  override broken(): string | undefined {
-    return this.used.failure() ?? super.broken();
-  }
-
   protected async release(): Promise<void> {
     for (const relay of this.#relays) relay.close();
-    await this.used.stop();
+    await this.services.stop();
     process.off('exit', this.#killAll);
   }
 }

@@ -1,5 +1,6 @@
 /** Proxies in front of the nodes, which all clients dial. They cut clients off where the network cannot. */
 
+import { required } from '../../../base/assert.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { ClientLinks } from './bad-links.ts';
 import { LinkProxy } from './link-proxy.ts';
@@ -24,17 +25,18 @@ export class ClientGates implements ClientLinks {
 
   /** A client library may use any port of `nodes`. */
   async open(servers: readonly RealServer[], nodes: readonly NodeAddress[]): Promise<void> {
-    for (const { sid, clientHost, clientPort } of servers) {
-      const { ports = {} } = nodes.find(({ node }) => node === sid) ?? {};
+    for (const { node, clientHost, clientPort } of servers) {
+      const { ports = {} } = nodes.find((one) => one.node === node) ?? {};
       for (const targetPort of new Set([clientPort, ...Object.values(ports)])) {
         const proxy = new LinkProxy(targetPort, { host: clientHost, announces: false });
-        this.#gates.push({ node: sid, targetPort, proxy, port: await proxy.open() });
+        this.#gates.push({ node, targetPort, proxy, port: await proxy.open() });
       }
     }
   }
 
   clientPortOf(node: number): ClientPort {
-    return { clientHost: LOOPBACK, clientPort: this.#gatesOf(node)[0]?.port ?? 0 };
+    const { port } = required(this.#gatesOf(node)[0], `the gate of node ${node}`);
+    return { clientHost: LOOPBACK, clientPort: port };
   }
 
   /** The node as its clients dial it. */

@@ -1,10 +1,13 @@
 /** Follows the trace file of one server, over all its lives, and passes on each complete line once. */
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import type { TracedEvent } from '../../../base/server-core.ts';
+import { messageOf } from '../../../base/thrown.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 
 export class EventTail {
+  /** Why the file cannot be read. The checkers would miss its events. */
+  failure: string | undefined;
   readonly #path: string;
   readonly #onEvent: (event: TracedEvent) => void;
   #chunk = Buffer.alloc(CHUNK_BYTES);
@@ -22,8 +25,11 @@ export class EventTail {
     if (this.#descriptor === undefined) {
       try {
         this.#descriptor = openSync(this.#path, 'r');
-      } catch {
-        // Its server has not opened it yet.
+      } catch (error) {
+        // The server may not have created the file yet, and many programs never do.
+        const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+        if (!isMissing && existsSync(this.#path))
+          this.failure ??= `the events of a server cannot be read: ${messageOf(error)}`;
         return;
       }
     }

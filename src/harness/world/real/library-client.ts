@@ -47,8 +47,8 @@ export class LibraryClient implements WorldClient {
     const { id, servers } = options.spec;
     this.id = id;
     this.#options = options;
-    const sid = servers[Math.max(0, id) % servers.length];
-    this.#node = options.nodes.find(({ node }) => node === sid) as NodeAddress;
+    const chosen = servers[Math.max(0, id) % servers.length];
+    this.#node = options.nodes.find(({ node }) => node === chosen) as NodeAddress;
   }
 
   run(program: Program<unknown>, done: (outcome: ProgramOutcome) => void): { cancel(): void } {

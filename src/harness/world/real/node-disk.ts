@@ -4,9 +4,9 @@
  */
 import type { Prng } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { DiskEvent } from '../../interfaces/machines.ts';
 import type { DiskInjection } from '../../interfaces/primitives.ts';
 import type { Injection } from '../../interfaces/world.ts';
-import type { DiskEvent } from '../../interfaces/world-capabilities.ts';
 import type { Harm } from '../disk/drive.ts';
 import { isVisible } from '../fuse/disk-probes.ts';
 import type { MountedDisk } from '../fuse/mounted-disk.ts';

@@ -3,6 +3,7 @@
  * proxies of its own where the world taps the wires.
  */
 
+import { required } from '../../../base/assert.ts';
 import type {
   ClientInput,
   Host,
@@ -25,7 +26,7 @@ export interface ProcessClientOptions {
   readonly system: System;
   readonly cluster: ClusterSpec;
   readonly seed: string;
-  readonly serverOf: (sid: number) => Pick<RealServer, 'clientHost' | 'clientPort'>;
+  readonly serverOf: (node: number) => Pick<RealServer, 'clientHost' | 'clientPort'>;
   readonly tap: WireTap | undefined;
   readonly external: (target: string, value: unknown, servers: readonly Host[]) => unknown;
   /** The world's clock, so that what clients believe can be compared with the history. */
@@ -75,7 +76,7 @@ export class ProcessClient implements PausableClient {
       this.#start(options, hosts);
       return;
     }
-    const clientLink = Object.keys(options.system.ports)[0] ?? '';
+    const clientLink = required(Object.keys(options.system.ports)[0], 'the port for clients');
     this.#proxies = hosts.map(
       ({ host, port, server = 0 }) =>
         new LinkProxy(port, {

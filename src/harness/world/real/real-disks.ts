@@ -1,9 +1,10 @@
 /** The disks of all nodes of a real world. They are mounted only for runs that have faults of disks. */
 import { prngStream } from '../../../base/prng.ts';
+import { settled, type Task } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { DiskEvent, DiskWitness } from '../../interfaces/machines.ts';
 import type { Support } from '../../interfaces/primitives.ts';
 import type { Injection, ProbeResult } from '../../interfaces/world.ts';
-import type { DiskEvent, DiskWitness } from '../../interfaces/world-capabilities.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import { tryAppend } from '../fuse/disk-probes.ts';
 import { MountedDisk } from '../fuse/mounted-disk.ts';
@@ -23,9 +24,13 @@ interface DiskSettings {
 }
 
 export class RealDisks implements DiskWitness {
-  readonly #listeners: ((event: DiskEvent) => void)[] = [];
+  readonly #report: (event: DiskEvent) => void;
   readonly #disks = new Map<number, NodeDisk>();
   #isInstalled = false;
+
+  constructor(report: (event: DiskEvent) => void) {
+    this.#report = report;
+  }
 
   /** After a failure too, `close` unmounts. */
   async open(
@@ -34,12 +39,8 @@ export class RealDisks implements DiskWitness {
   ): Promise<void> {
     for (const user of users) {
       const mounted = await MountedDisk.open(user.dataDir, rules, program);
-      this.#disks.set(
-        user.node,
-        new NodeDisk(mounted, user, prngStream(seed, `real-disk/${user.node}`), (event) => {
-          for (const listener of this.#listeners) listener(event);
-        }),
-      );
+      const prng = prngStream(seed, `real-disk/${user.node}`);
+      this.#disks.set(user.node, new NodeDisk(mounted, user, prng, this.#report));
     }
     // An answer shows that the disk is served.
     await this.#each(({ mounted }) => mounted.ask('use'));
@@ -65,7 +66,7 @@ export class RealDisks implements DiskWitness {
   async inject(injection: MachineInjection): Promise<void> {
     const disk = this.of(injection.node);
     if (disk === undefined)
-      throw new Error(`${injection.action} needs a call of expect() before the world starts`);
+      throw new Error(`${injection.action} was not among the actions with which the world started`);
     await disk.inject(injection);
   }
 
@@ -73,8 +74,9 @@ export class RealDisks implements DiskWitness {
     for (const disk of this.#disks.values()) disk.beginWorkload();
   }
 
-  haveAllWritten(done: (answer: boolean) => void): void {
-    void this.#each((disk) => disk.hasWorked()).then((answers) => done(answers.every(Boolean)));
+  *haveAllWritten(): Task<boolean> {
+    const answers = yield* settled(this.#each((disk) => disk.hasWorked()));
+    return answers.every(Boolean);
   }
 
   whyUnmet(injection: Injection): string | undefined {
@@ -88,10 +90,6 @@ export class RealDisks implements DiskWitness {
 
   survivorsOfErrors(): readonly number[] {
     return [...this.#disks].filter(([, { contact }]) => contact.wasRefused).map(([node]) => node);
-  }
-
-  onEvent(listener: (event: DiskEvent) => void): void {
-    this.#listeners.push(listener);
   }
 
   async probe(probe: DiskProbe, node: number): Promise<ProbeResult> {

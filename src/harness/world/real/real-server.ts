@@ -8,7 +8,7 @@ import type { ServerLog } from './server-log.ts';
 
 /** One server that a world runs, over all its lives. */
 export interface RealServer {
-  readonly sid: number;
+  readonly node: number;
   readonly dataDir: string;
   readonly tracePath: string;
   readonly log: ServerLog;

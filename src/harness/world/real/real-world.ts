@@ -17,11 +17,14 @@ import {
 } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { SINK, type Sink } from '../../../assertions/sink.ts';
+import { required } from '../../../base/assert.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
+import { settled, sleep, type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Host } from '../../../program/program.ts';
 import { BreaksByNode } from '../../interfaces/breaks.ts';
+import type { RealMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import {
   gapIn,
@@ -31,14 +34,17 @@ import {
   type Steps,
   type Support,
 } from '../../interfaces/primitives.ts';
+import type { Links, Retransmissions } from '../../interfaces/questions.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { ClientSite } from '../../interfaces/system-capabilities.ts';
 import type { UsedServices } from '../../interfaces/used-services.ts';
 import type {
   ClientSpec,
   Injection,
+  Preparation,
   Probe,
   ProbeResult,
+  Remains,
   ServerExit,
   ServerFiles,
   Service,
@@ -47,16 +53,15 @@ import type {
   WorldName,
 } from '../../interfaces/world.ts';
 import { CLIENTS } from '../../interfaces/world.ts';
-import type { DiskWitness } from '../../interfaces/world-capabilities.ts';
+import { untilCarriedOut, WorldError } from '../../interfaces/world-error.ts';
 import { mergeRecordings, type WireRecording, WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { describeUnhandled } from '../../output/places.ts';
-import { TimedOutput } from '../../output/timed-output.ts';
-import type { ClusterSpec } from '../../plan/plan.ts';
+import { type ClusterSpec, heartbeatMsOf } from '../../plan/plan.ts';
 import { SERVICES } from '../../support/service-files.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
+import { BaseWorld, unanswered } from '../shared/base-world.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
 import { modeResultOf } from '../shared/ensemble.ts';
-import { ListingWorld, unanswered } from '../shared/listing-world.ts';
 import { ASSERTIONS, AssertionFiles } from './assertion-files.ts';
 import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
@@ -97,9 +102,9 @@ export interface PeerNetwork {
   /** A network breaks connections itself, or has proxies for it. */
   readonly breaks?: ConnectionBreaks;
   proxiesOf?(node: number): readonly LinkProxy[];
-  /** See `World.usedLinks`. */
-  usedLinks?(): Promise<readonly (readonly [number, number])[] | undefined>;
-  /** See `World.retransmissions`. Proxies pass their bytes on at the heal, so they need none. */
+  /** See the question `used-links`. */
+  usedLinks?(): Promise<Links | undefined>;
+  /** See the question `retransmissions`. Proxies pass their bytes on at the heal, so they need none. */
   retransmissions?(): Promise<ReadonlyMap<string, number>>;
   cut(from: number, to: number, done: Done): void;
   join(from: number, to: number, done: Done): void;
@@ -133,7 +138,7 @@ const TAIL_INTERVAL_MS = 20;
 export const ASK_MS = 2000;
 /** For `isReady`, which may wait by itself. */
 const READY_MS = 30_000;
-const CLOCK_PROBE_TICKS = 4;
+const CLOCK_PROBE_HEARTBEATS = 4;
 
 /** The primitives of clients in the harness's process. A client library keeps its own clock and timers. */
 export function clientSupport({ library }: Pick<System, 'library'>): Support {
@@ -142,10 +147,10 @@ export function clientSupport({ library }: Pick<System, 'library'>): Support {
   return { 'client-pause': { gap }, 'client-clock': { gap } };
 }
 
-export abstract class RealWorld extends ListingWorld implements World {
+export abstract class RealWorld extends BaseWorld implements World {
   abstract readonly name: WorldName;
-  readonly output = new TimedOutput();
-  readonly held: RelayedNetwork | undefined;
+  readonly machines: RealMachines;
+  protected readonly held: RelayedNetwork | undefined;
   protected readonly directory: string;
   /** Undefined if the system has no decoder, or if messages are held. */
   protected readonly tap: WireTap | undefined;
@@ -156,8 +161,8 @@ export abstract class RealWorld extends ListingWorld implements World {
   readonly #startedWallNs = steadyWallNs();
   readonly #lag = new LagMeter();
   readonly #assertions = new AssertionFiles((source, assertion) => {
-    if (typeof source === 'number') this.output.addAssertion(source, this.nowNs(), assertion);
-    else this.output.addAssertion(CLIENTS, this.nowNs(), { ...assertion, source });
+    if (typeof source === 'number') this.emit('assertion', { node: source, assertion });
+    else this.emit('assertion', { node: CLIENTS, assertion: { ...assertion, source } });
   });
   /** It takes the assertions of the test file, whose functions run in this process. */
   readonly #sink: Sink = { seen: new Set(), write: (line) => this.#print(CLIENTS, line) };
@@ -165,31 +170,27 @@ export abstract class RealWorld extends ListingWorld implements World {
   readonly #peers = new Map<number, Peer>();
   readonly #clients = new Set<WorldClient>();
   readonly #clientFaults = new ClientFaults(this);
-  readonly #services = new Map<string, Service>();
-  readonly #listeners: ((event: TracedEvent) => void)[] = [];
-  readonly #stepListeners: ((node: number, act: string) => void)[] = [];
-  readonly #exits: ServerExit[] = [];
   /** The nodes that are being stopped, and may end in any way. */
   readonly #forced = new Set<number>();
   /** As the nodes report them. */
   readonly #versions = new Map<number, string>();
   readonly #timers = new Set<NodeJS.Timeout>();
-  readonly #problemListeners: ((text: string) => void)[] = [];
   /** Client libraries throw some errors into the event loop instead of to the operation. */
   readonly #unhandled = (error: unknown): void => {
-    for (const listener of this.#problemListeners) listener(describeUnhandled(error));
+    this.emit('problem', describeUnhandled(error));
   };
   #network: PeerNetwork | undefined;
   #servicesFolder: string | undefined;
   #gates: ClientGates | undefined;
-  readonly #disks = new RealDisks();
-  readonly disks: DiskWitness = this.#disks;
+  #externals: ReadonlyMap<string, Service> | undefined;
+  readonly #disks = new RealDisks((event) => this.emit('disk', event));
   #needsDisks = false;
   #watchdog: Watchdog | undefined;
   #preparing: Promise<Ensemble> | undefined;
   #tailTimer: NodeJS.Timeout | undefined;
   #captured: WireRecording | undefined;
   #filesFolder: string | undefined;
+  #isBroken = false;
   #isStopped = false;
 
   /** `isTappedWhole`: bytes between nodes pass through proxies of this world too, not only those of clients. */
@@ -206,6 +207,15 @@ export abstract class RealWorld extends ListingWorld implements World {
     }
     if (options.directory !== undefined) mkdirSync(options.directory, { recursive: true });
     this.directory = options.directory ?? makeTemporaryFolder('umpire-world-');
+    this.machines = {
+      kind: 'real',
+      disks: this.#disks,
+      held: this.held,
+      addresses: () => this.nodes,
+      wires: () => this.tap?.recording(),
+      takeLagMs: () => this.#lag.take(),
+      bootstrap: () => this.#bootstrap(),
+    };
   }
 
   /** Prepares everything that is needed before servers can start. */
@@ -228,7 +238,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     return used.start(system.uses, host, cluster.nodes, {
       seed,
       cluster,
-      print: (line, name) => this.output.add(CLIENTS, this.nowNs(), line, name),
+      print: (line, name) => this.#print(name ?? CLIENTS, line),
       keptIn: this.#servicesFolder,
       nowUs: () => Math.round(this.nowNs() / 1000),
       isOver: () => this.#isStopped,
@@ -277,21 +287,20 @@ export abstract class RealWorld extends ListingWorld implements World {
     };
   }
 
-  expect(actions: readonly Injection['action'][]): void {
-    const { primitives } = this;
-    this.#needsDisks = primitiveNames.some(
+  #hasDiskFaults(actions: readonly Injection['action'][]): boolean {
+    return primitiveNames.some(
       (name) =>
         name in diskSupport(undefined) &&
         actions.some((action) => action === name) &&
-        gapIn(primitives, name) === undefined,
+        gapIn(this.primitives, name) === undefined,
     );
   }
 
   async #prepareDisks(ensemble: Ensemble): Promise<Ensemble> {
     if (!this.#needsDisks) return ensemble;
     const { seed, system, diskProgram: program } = this.#options;
-    const users = ensemble.servers.map(({ sid, dataDir, log }) => ({
-      node: sid,
+    const users = ensemble.servers.map(({ node, dataDir, log }) => ({
+      node,
       dataDir,
       inject: (injection: LifeInjection, done: Done) => this.#changeLife(injection, done),
       note: (text: string) => log.add(`INFO umpire: ${text}`),
@@ -300,7 +309,14 @@ export abstract class RealWorld extends ListingWorld implements World {
     return ensemble;
   }
 
-  start(done: Done): void {
+  *start({ actions = [], externals, filesFolder }: Preparation = {}): Task {
+    this.#needsDisks = this.#hasDiskFaults(actions);
+    this.#externals = externals;
+    if (filesFolder !== undefined) this.#leaveFilesIn(filesFolder);
+    yield* untilCarriedOut((done) => this.#start(done));
+  }
+
+  #start(done: Done): void {
     if (this.#options.system.library !== undefined) Reflect.set(process, SINK, this.#sink);
     this.#preparing = this.prepare()
       .then((ensemble) => this.#prepareGates(ensemble))
@@ -314,6 +330,7 @@ export abstract class RealWorld extends ListingWorld implements World {
         this.#tailTimer = setInterval(() => {
           this.#readTails();
           this.#assertions.poll();
+          this.#reportFailure();
         }, TAIL_INTERVAL_MS);
         let open = servers.length;
         let failure: string | undefined;
@@ -330,7 +347,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     );
   }
 
-  openClient(spec: ClientSpec): WorldClient {
+  connect(spec: ClientSpec): WorldClient {
     const { system } = this.#options;
     const { library } = system;
     const monotonicMs = (): number => this.nowNs() / 1e6;
@@ -345,9 +362,7 @@ export abstract class RealWorld extends ListingWorld implements World {
         const path = resolve(this.directory, `client-${++this.#clientPrograms}-${ASSERTIONS}`);
         return { path, end: this.#assertions.follow(path, name) };
       },
-      problem: (text) => {
-        for (const listener of this.#problemListeners) listener(text);
-      },
+      problem: (text) => this.emit('problem', text),
     };
     const client =
       library === undefined
@@ -359,8 +374,8 @@ export abstract class RealWorld extends ListingWorld implements World {
 
   /** `source` is a node, or the name of another program. */
   #print(source: number | string, line: string): void {
-    if (typeof source === 'number') this.output.add(source, this.nowNs(), line);
-    else this.output.add(CLIENTS, this.nowNs(), line, source);
+    if (typeof source === 'number') this.emit('output', { node: source, line });
+    else this.emit('output', { node: CLIENTS, line, source });
   }
 
   #clientWithCore(spec: ClientSpec, monotonicMs: () => number): WorldClient {
@@ -371,10 +386,10 @@ export abstract class RealWorld extends ListingWorld implements World {
       seed: this.#options.seed,
       monotonicMs,
       wallMs: () => Date.now() + this.#clientFaults.wallOffsetMs(spec.id),
-      serverOf: (sid) => this.#gates?.clientPortOf(sid) ?? this.#peer(sid).server,
+      serverOf: (node) => this.#gates?.clientPortOf(node) ?? this.#peer(node).server,
       tap: this.tap,
       external: (target, value, servers) => {
-        const answer = this.#services.get(target);
+        const answer = this.#externals?.get(target);
         if (answer === undefined) throw new Error(`no service is called ${target}`);
         const portsOf = ({ server = 0 }: Host) => this.#peers.get(server)?.server.ports;
         const withPorts = servers.map((host): RealHost => ({ ...host, ports: portsOf(host) }));
@@ -386,11 +401,11 @@ export abstract class RealWorld extends ListingWorld implements World {
   }
 
   /** Facts that the nodes report about themselves. */
-  environment(): Readonly<Record<string, string>> {
+  protected environment(): Readonly<Record<string, string>> {
     const versions = [...new Set(this.#versions.values())];
     const [only] = versions;
     if (only === undefined) return {};
-    const each = [...this.#versions].sort().map(([sid, version]) => `${sid}: ${version}`);
+    const each = [...this.#versions].sort().map(([node, version]) => `${node}: ${version}`);
     return { 'server version': versions.length === 1 ? only : each.join(', ') };
   }
 
@@ -398,41 +413,45 @@ export abstract class RealWorld extends ListingWorld implements World {
     const { questions } = this.#options.system;
     if (typeof questions === 'function' || questions.versionOf === undefined) return;
     for (const { server } of this.#peers.values()) {
-      const { sid, clientHost, clientPort } = server;
+      const { node, clientHost, clientPort } = server;
       const version = questions.versionOf(await askText(clientHost, clientPort, questions.mode));
-      if (version !== undefined) this.#versions.set(sid, version);
+      if (version !== undefined) this.#versions.set(node, version);
     }
   }
 
-  bootstrap(done: (answer: boolean | string) => void): void {
-    Promise.resolve(this.#options.system.bootstrap?.(this.nodes) ?? true).then(
-      done,
-      (error: unknown) => done(messageOf(error)),
-    );
+  *#bootstrap(): Task<boolean> {
+    const { system } = this.#options;
+    try {
+      return yield* settled(Promise.resolve(system.bootstrap?.(this.nodes) ?? true));
+    } catch (cause) {
+      throw new WorldError(messageOf(cause), { cause });
+    }
   }
 
-  agreement(done: (missing: string | undefined) => void): void {
+  protected override *missingAgreement(): Task<string | undefined> {
     const { system } = this.#options;
     const asked = system.isReady?.(this.nodes) ?? this.#readVersions().then(() => true);
     const installed = Promise.resolve(asked).then(async (isReady) => {
       if (isReady) await this.#disks.installed();
       return isReady;
     });
-    inTime(installed, READY_MS).then(
-      (isReady) => done(isReady ? undefined : 'isReady() is still false'),
-      (error: unknown) => done(`isReady() failed: ${messageOf(error)}`),
-    );
+    try {
+      const isReady = yield* settled(inTime(installed, READY_MS));
+      return isReady ? undefined : 'isReady() is still false';
+    } catch (error) {
+      return `isReady() failed: ${messageOf(error)}`;
+    }
   }
 
-  override inject(injection: Injection, done: Done): void {
+  protected override carryOut(injection: Injection, done: Done): void {
     const finish: Done = (error) => setImmediate(() => done(error));
     if (this.#peers.size === 0 && !('client' in injection))
       finish('the world has not been started');
-    else super.inject(injection, finish);
+    else super.carryOut(injection, finish);
   }
 
-  override probe(probe: Probe, done: (result: ProbeResult) => void): void {
-    super.probe(probe, (result) => setImmediate(() => done(result)));
+  protected override observe(probe: Probe, done: (result: ProbeResult) => void): void {
+    super.observe(probe, (result) => setImmediate(() => done(result)));
   }
 
   protected listPrimitives(): Primitives {
@@ -548,7 +567,7 @@ export abstract class RealWorld extends ListingWorld implements World {
       'power-loss': {
         apply: (injection, done) => {
           // A node that is killed inside of a write needs its services until then.
-          if (injection.afterChanges === undefined) (this as World).used?.abandon(injection.node);
+          if (injection.afterChanges === undefined) this.services?.abandon(injection.node);
           onDisk(injection, done);
         },
         undo: life,
@@ -560,96 +579,93 @@ export abstract class RealWorld extends ListingWorld implements World {
     };
   }
 
-  protected probeMode(sid: number, finish: (result: ProbeResult) => void): void {
+  protected probeMode(node: number, finish: (result: ProbeResult) => void): void {
     const { questions } = this.#options.system;
     if (typeof questions !== 'function') {
-      this.#peer(sid).server.probeMode((mode) => finish({ probe: 'mode', mode }));
+      this.#peer(node).server.probeMode((mode) => finish({ probe: 'mode', mode }));
       return;
     }
-    inTime(questions(this.#address(sid), this.nodes), ASK_MS).then(
+    inTime(questions(this.#address(node), this.nodes), ASK_MS).then(
       (answer) => finish(modeResultOf(answer)),
       (error: unknown) => finish({ probe: 'mode', mode: 'not-serving', why: messageOf(error) }),
     );
   }
 
-  usedLinks(done: (links: readonly (readonly [number, number])[] | undefined) => void): void {
-    const answer = (links?: readonly (readonly [number, number])[]): void =>
-      void this.schedule(0, () => done(links));
-    if (this.#options.system.library === undefined) done(undefined);
-    else Promise.resolve(this.#network?.usedLinks?.()).then(answer, () => answer());
+  /** Only a user's system is examined. A packet filter sees the links only on a host where it can break connections. */
+  protected override *usedLinks(): Task<Links | undefined> {
+    if (this.#options.system.library === undefined) return undefined;
+    const network = this.#network;
+    const isBlind = network?.breaks !== undefined && gapIn(this.primitives, 'break') !== undefined;
+    const asked = isBlind ? undefined : network?.usedLinks?.();
+    return yield* this.#examine('the traffic between the nodes could not be examined', asked);
   }
 
   /** Only a user's system is examined. The checkers of other systems have their own rules for silent connections. */
-  retransmissions(done: (counts: ReadonlyMap<unknown, number>) => void): void {
+  protected override *retransmissions(): Task<Retransmissions> {
     const asked = this.#options.system.library && this.#network?.retransmissions?.();
-    const failed = (error: unknown): ReadonlyMap<string, number> => {
-      for (const listener of this.#isStopped ? [] : this.#problemListeners)
-        listener(`the connections could not be examined after a heal: ${messageOf(error)}`);
-      return new Map();
-    };
-    if (asked === undefined) done(new Map());
-    else void asked.catch(failed).then((counts) => this.schedule(0, () => done(counts)));
+    if (asked === undefined) return new Map();
+    const counts = yield* this.#examine(
+      'the connections could not be examined after a heal',
+      asked,
+    );
+    return counts ?? new Map();
   }
 
-  addresses(): readonly NodeAddress[] {
-    return this.nodes;
+  /** Waits for an answer of the network. If that fails, it reports the `problem` and returns undefined. */
+  *#examine<T>(problem: string, asked: Promise<T> | undefined): Task<T | undefined> {
+    let answer: T | undefined;
+    try {
+      answer = yield* settled(Promise.resolve(asked));
+    } catch (error) {
+      if (!this.#isStopped) this.emit('problem', `${problem}: ${messageOf(error)}`);
+    }
+    // A world that has stopped meanwhile does not resume the task.
+    yield* sleep(this, 0);
+    return answer;
   }
 
-  #address(sid: number): NodeAddress {
-    return this.nodes.find(({ node }) => node === sid) as NodeAddress;
+  #address(node: number): NodeAddress {
+    const address = this.nodes.find((one) => one.node === node);
+    return required(address, `the address of node ${node}`);
   }
 
-  serve(target: string, answer: Service): void {
-    this.#services.set(target, answer);
-  }
-
-  onEvent(listener: (event: TracedEvent) => void): void {
-    this.#listeners.push(listener);
-  }
-
-  onLoggedStep(listener: (node: number, act: string) => void): void {
-    this.#stepListeners.push(listener);
-  }
-
-  onProblem(listener: (text: string) => void): void {
-    this.#problemListeners.push(listener);
-  }
-
-  takeLagMs(): number {
-    return this.#lag.take();
-  }
-
-  logs(node: number): readonly string[] {
-    return this.#peers.get(node)?.server.log.warnings ?? [];
-  }
-
-  broken(): string | undefined {
-    for (const { server } of this.#peers.values()) {
-      if (server.log.failure !== undefined) return server.log.failure;
+  /** Why the harness cannot observe the nodes any more. */
+  #failure(): string | undefined {
+    for (const { server, tail } of this.#peers.values()) {
+      const failure = server.log.failure ?? tail.failure;
+      if (failure !== undefined) return failure;
     }
     return this.#disks.failure ?? this.held?.failure;
   }
 
-  exits(): readonly ServerExit[] {
-    return this.#exits;
+  #reportFailure(): void {
+    if (this.#isBroken || this.#isStopped) return;
+    const failure = this.#failure();
+    if (failure === undefined) return;
+    this.#isBroken = true;
+    this.emit('broken', failure);
   }
 
-  stop(done: (files: ReadonlyMap<number, ServerFiles>, error?: string) => void): void {
+  *stop(): Task<Remains> {
+    this.#reportFailure();
     this.#isStopped = true;
     for (const timer of this.#timers) clearTimeout(timer);
     for (const client of this.#clients) client.drop();
     const files = new Map<number, ServerFiles>();
-    this.#stop(files).then(
-      () => setImmediate(() => done(files)),
-      (error: unknown) => setImmediate(() => done(files, messageOf(error))),
-    );
+    const error = yield* settled(this.#stop(files).then(() => undefined, messageOf));
+    // An error of the caller must not become the rejection of a promise.
+    yield* until((resume) => setImmediate(resume));
+    return {
+      files,
+      logs: new Map([...this.#peers].map(([node, { server }]) => [node, server.log.warnings])),
+      wires: this.#allWires(),
+      traceHash: null,
+      environment: this.environment(),
+      error,
+    };
   }
 
-  traceHash(): null {
-    return null;
-  }
-
-  wires(): WireRecording | undefined {
+  #allWires(): WireRecording | undefined {
     const own = this.tap?.recording();
     if (own === undefined || this.#captured === undefined) return own;
     return mergeRecordings(own, this.#captured);
@@ -657,9 +673,10 @@ export abstract class RealWorld extends ListingWorld implements World {
 
   /** A server ended without having been killed from here. Where the host lacks disk space, that is not its fault. */
   protected serverEnded(exit: Omit<ServerExit, 'time'>): void {
-    if (this.#isStopped || this.#forced.has(exit.node) || this.broken() !== undefined) return;
+    if (this.#isStopped || this.#forced.has(exit.node)) return;
+    if ((this.services?.failure() ?? this.#failure()) !== undefined) return;
     const time = this.nowNs();
-    const accuse = (): void => void this.#exits.push({ ...exit, time });
+    const accuse = (): void => this.emit('exit', { ...exit, time });
     const disk = this.#disks.of(exit.node);
     if (disk === undefined) accuse();
     else disk.ended(exit.reason, accuse);
@@ -669,7 +686,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     // Wait until the preparation has ended, so that everything can be released.
     await this.#preparing?.catch(() => undefined);
     try {
-      await (this as World).used?.leave();
+      await this.services?.leave();
       await this.#collect(files);
     } finally {
       for (const event of UNHANDLED) process.off(event, this.#unhandled);
@@ -684,7 +701,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     }
   }
 
-  leaveFilesIn(folder: string): void {
+  #leaveFilesIn(folder: string): void {
     this.#servicesFolder = join(folder, SERVICES);
     const { examine, compose } = this.#options.system;
     // The nodes of a Compose file keep their files in volumes.
@@ -693,10 +710,10 @@ export abstract class RealWorld extends ListingWorld implements World {
 
   #leaveFiles(): void {
     if (this.#filesFolder === undefined || this.name === 'running') return;
-    for (const [sid, { server }] of this.#peers) {
+    for (const [node, { server }] of this.#peers) {
       // The recording has the log.
       rmSync(server.log.path, { force: true });
-      renameSync(dirname(server.dataDir), join(this.#filesFolder, `${sid}`));
+      renameSync(dirname(server.dataDir), join(this.#filesFolder, `${node}`));
     }
   }
 
@@ -706,7 +723,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     const errors = await Promise.all(
       servers.map((server) => {
         return new Promise<string | undefined>((ended) => {
-          if (server.leave === undefined) server.kill(() => ended(undefined));
+          if (server.leave === undefined) server.kill(ended);
           else server.leave(ended);
         });
       }),
@@ -717,12 +734,12 @@ export abstract class RealWorld extends ListingWorld implements World {
     this.#assertions.endLife();
     this.#lag.close();
     for (const { tail } of this.#peers.values()) tail.close();
-    for (const { sid, dataDir, log } of servers) {
+    for (const { node, dataDir, log } of servers) {
       // A database may have written gigabytes that no checker reads.
       const isRead = this.#options.system.examine !== undefined;
       const own = isRead ? readFiles(dataDir) : new Map<string, Uint8Array>();
       if (existsSync(log.path)) own.set('server.log', new Uint8Array(readFileSync(log.path)));
-      files.set(sid, own);
+      files.set(node, own);
     }
     const sinceStart = (wall: bigint): number => Number(wall - this.#startedWallNs);
     this.#captured = await this.#network?.wires?.(sinceStart);
@@ -731,17 +748,16 @@ export abstract class RealWorld extends ListingWorld implements World {
   }
 
   #watch(server: RealServer): void {
-    const { sid } = server;
-    const tail = new EventTail(server.tracePath, (event) => this.#eventRead(sid, event));
-    this.#peers.set(sid, { server, tail, firstEvent: undefined, lastEvent: undefined });
+    const { node } = server;
+    const tail = new EventTail(server.tracePath, (event) => this.#eventRead(node, event));
+    this.#peers.set(node, { server, tail, firstEvent: undefined, lastEvent: undefined });
     const assertions = join(dirname(server.dataDir), ASSERTIONS);
-    this.#assertions.follow(assertions, sid);
+    this.#assertions.follow(assertions, node);
     const steps = Object.entries(this.#options.system.loggedSteps ?? {});
     server.log.onLine = (line) => {
-      this.output.add(sid, this.nowNs(), line);
+      this.#print(node, line);
       const act = steps.find(([text]) => line.includes(text))?.[1];
-      if (act === undefined) return;
-      for (const listener of this.#stepListeners) listener(sid, act);
+      if (act !== undefined) this.emit('logged-step', { node, act });
     };
   }
 
@@ -753,7 +769,7 @@ export abstract class RealWorld extends ListingWorld implements World {
       return;
     }
     tail.read();
-    this.#assertions.endLife(server.sid);
+    this.#assertions.endLife(server.node);
     server.start(done, injection.variant);
   }
 
@@ -762,15 +778,18 @@ export abstract class RealWorld extends ListingWorld implements World {
       server.kill(done);
       return;
     }
-    if (isForced) this.#forced.add(server.sid);
+    if (isForced) this.#forced.add(server.node);
     const limit = this.schedule(graceMs, () => {
       const reason = `it did not end within ${graceMs} ms after SIGTERM`;
-      this.serverEnded({ node: server.sid, code: -1, reason, isCrash: true });
-      server.kill(() => {});
+      this.serverEnded({ node: server.node, code: -1, reason, isCrash: true });
+      server.kill((error) => {
+        if (error !== undefined)
+          this.emit('problem', `node ${server.node} could not be killed: ${error}`);
+      });
     });
     server.terminate(() => {
       limit.cancel();
-      this.#forced.delete(server.sid);
+      this.#forced.delete(server.node);
       done();
     });
   }
@@ -779,18 +798,18 @@ export abstract class RealWorld extends ListingWorld implements World {
     for (const { tail } of this.#peers.values()) tail.read();
   }
 
-  #eventRead(sid: number, event: TracedEvent): void {
-    const peer = this.#peer(sid);
+  #eventRead(node: number, event: TracedEvent): void {
+    const peer = this.#peer(node);
     const isSameLife = peer.firstEvent?.incarnation === event.incarnation;
     if (!isSameLife) peer.firstEvent = event;
     peer.lastEvent = event;
-    for (const listener of this.#listeners) listener(event);
+    this.emit('protocol', event);
   }
 
   #probeClock(peer: Peer, done: (result: ProbeResult) => void): void {
     const { clock } = this.#options.system;
     if (clock !== undefined) {
-      inTime(clock(this.#address(peer.server.sid)), ASK_MS).then(
+      inTime(clock(this.#address(peer.server.node)), ASK_MS).then(
         (wallMs) => done(clockResult(Math.round(wallMs - Date.now()))),
         () => done(clockResult(Number.NaN)),
       );
@@ -810,7 +829,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     askedMs: number,
     done: (result: ProbeResult) => void,
   ): void {
-    const endMs = monotonicMs() + CLOCK_PROBE_TICKS * this.#options.cluster.tickTimeMs;
+    const endMs = monotonicMs() + CLOCK_PROBE_HEARTBEATS * heartbeatMsOf(this.#options.cluster);
     const look = (): void => {
       const last = peer.lastEvent;
       const isFresh = last !== undefined && last.now >= kernel.monotonicMs;
@@ -824,9 +843,9 @@ export abstract class RealWorld extends ListingWorld implements World {
     setTimeout(look, TAIL_INTERVAL_MS);
   }
 
-  #peer(sid: number): Peer {
-    const peer = this.#peers.get(sid);
-    if (peer === undefined) throw new Error(`there is no server ${sid}`);
+  #peer(node: number): Peer {
+    const peer = this.#peers.get(node);
+    if (peer === undefined) throw new Error(`there is no server ${node}`);
     return peer;
   }
 }

@@ -71,7 +71,7 @@ export class ServerLog {
   }
 
   /** Describes an exit that the harness did not request. `signal` is set if a signal ended the process. */
-  describeExit(sid: number, code: number, signal: string | undefined): Omit<ServerExit, 'time'> {
+  describeExit(node: number, code: number, signal: string | undefined): Omit<ServerExit, 'time'> {
     const ending = processEnding(code, signal);
     const why = exitReason(ending, this.#lastWarnings());
     const isCrash =
@@ -80,7 +80,7 @@ export class ServerLog {
     this.#warningsSinceExit = 0;
     const errors = this.#earlierErrors.splice(0);
     const output = [...errors, ...(errors.length > 0 ? ['…'] : []), ...this.#lastLines];
-    return { node: sid, code, ...why, isCrash, output };
+    return { node, code, ...why, isCrash, output };
   }
 
   /** The last warnings since the last exit that the harness did not request. */

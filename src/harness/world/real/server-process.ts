@@ -29,7 +29,7 @@ import { ServerLog } from './server-log.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export interface ServerProcessOptions {
-  readonly sid: number;
+  readonly node: number;
   /** Its own; made here. */
   readonly directory: string;
   readonly clientHost: string;
@@ -80,7 +80,7 @@ function clockFor(system: System, directory: string): FakeClock | undefined {
 }
 
 export class ServerProcess implements RealServer {
-  readonly sid: number;
+  readonly node: number;
   readonly clientHost: string;
   readonly clientPort: number;
   readonly ports: Readonly<Record<string, number>>;
@@ -95,9 +95,9 @@ export class ServerProcess implements RealServer {
   readonly #terminated = new WeakSet<ChildProcess>();
 
   constructor(options: ServerProcessOptions) {
-    const { directory, sid } = options;
+    const { directory, node } = options;
     this.#options = options;
-    this.sid = sid;
+    this.node = node;
     this.clientHost = options.clientHost;
     this.clientPort = options.clientPort;
     this.ports = options.ports ?? {};
@@ -111,7 +111,7 @@ export class ServerProcess implements RealServer {
 
   start(done: (error?: string) => void, variant?: string): void {
     if (this.#child !== undefined) {
-      done(`server ${this.sid} runs already`);
+      done(`server ${this.node} runs already`);
       return;
     }
     const { directory, starts, launcher = [], watchdog, channel } = this.#options;
@@ -122,7 +122,7 @@ export class ServerProcess implements RealServer {
         writeTexts(directory, program);
       }
     } catch (error) {
-      done(`program() failed for server ${this.sid}: ${messageOf(error)}`);
+      done(`program() failed for server ${this.node}: ${messageOf(error)}`);
       return;
     }
     const [name = ''] = program.command;
@@ -136,7 +136,7 @@ export class ServerProcess implements RealServer {
       const { files = {} } = this.#hasRun ? program : this.#options.program;
       asUser = prepareUser({ ...program, files }, directory);
     } catch (error) {
-      done(`server ${this.sid} cannot run as its user: ${messageOf(error)}`);
+      done(`server ${this.node} cannot run as its user: ${messageOf(error)}`);
       return;
     }
     this.#hasRun = true;
@@ -223,7 +223,7 @@ export class ServerProcess implements RealServer {
     // The next life may begin before all processes of this one are seen to be gone. It must not get their signal.
     const isNext = (): boolean => this.#child !== undefined && this.#child !== child;
     const isReached = await bringTo(state, () => (isNext() ? [] : this.#processes()), child?.pid);
-    done(isReached ? undefined : `server ${this.sid} is not ${state}`);
+    done(isReached ? undefined : `server ${this.node} is not ${state}`);
   }
 
   #processes(): readonly number[] {
@@ -251,7 +251,7 @@ export class ServerProcess implements RealServer {
   }
 
   #ended(code: number | null, signal: NodeJS.Signals | null): void {
-    const exit = this.log.describeExit(this.sid, code ?? -1, signal ?? undefined);
+    const exit = this.log.describeExit(this.node, code ?? -1, signal ?? undefined);
     this.#options.onExit(exit);
   }
 }

@@ -21,7 +21,7 @@ const RETURN_MS = 120_000;
 const POLL_MS = 50;
 
 export interface RunningNodeOptions {
-  readonly sid: number;
+  readonly node: number;
   readonly host: string;
   readonly port: number;
   readonly commands: Commands;
@@ -33,7 +33,7 @@ export interface RunningNodeOptions {
 }
 
 export class RunningNode implements RealServer {
-  readonly sid: number;
+  readonly node: number;
   readonly clientHost: string;
   readonly clientPort: number;
   /** Empty: the harness does not see the files of the node. */
@@ -47,9 +47,9 @@ export class RunningNode implements RealServer {
   #hasStopped = false;
 
   constructor(options: RunningNodeOptions) {
-    const { sid, host, port, directory } = options;
+    const { node, host, port, directory } = options;
     this.#options = options;
-    this.sid = sid;
+    this.node = node;
     this.clientHost = host;
     this.clientPort = port;
     this.dataDir = join(directory, 'data');
@@ -147,7 +147,7 @@ export class RunningNode implements RealServer {
   }
 
   #commandFor(action: keyof Commands): string | undefined {
-    const places = { node: this.clientHost, port: `${this.clientPort}`, id: `${this.sid}` };
+    const places = { node: this.clientHost, port: `${this.clientPort}`, id: `${this.node}` };
     const given = this.#options.commands[action];
     return given?.replace(/\{(node|port|id)\}/g, (_, name: keyof typeof places) => places[name]);
   }

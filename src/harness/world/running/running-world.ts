@@ -93,7 +93,7 @@ export class RunningWorld extends RealWorld {
     const { questions } = system;
     const port = portOf(address);
     return new RunningNode({
-      sid: node,
+      node,
       host,
       port,
       commands: running.commands,

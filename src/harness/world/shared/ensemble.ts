@@ -1,7 +1,5 @@
-/** Looks at the whole cluster from outside: which nodes serve, and in which mode. */
-import { assert } from '../../../base/assert.ts';
 import type { NodeWord } from '../../../base/node-word.ts';
-import { all, sleep, type Task, until } from '../../../base/task.ts';
+import { all, sleep, type Task } from '../../../base/task.ts';
 import type { GroupModes } from '../../interfaces/primitives.ts';
 import type { Mode, ProbeResult, World } from '../../interfaces/world.ts';
 
@@ -32,8 +30,7 @@ export interface NodeMode extends ModeResult {
 }
 
 export function* probeMode(world: Pick<World, 'probe'>, node: number): Task<NodeMode> {
-  const result = yield* until<ProbeResult>((done) => world.probe({ probe: 'mode', node }, done));
-  assert(result.probe === 'mode', 'a probe of a mode returns a mode', { result });
+  const result = yield* world.probe({ probe: 'mode', node });
   return { ...result, node };
 }
 
@@ -116,8 +113,7 @@ function* askServing(world: World, nodes: readonly number[], word?: NodeWord): T
     const ofGroup = `; the group ${group} needs one leader, and has ${describeModes(members, undefined, word)}`;
     return { isServing: false, modes, seen: group === '' ? seen : seen + ofGroup };
   }
-  if (world.agreement === undefined) return { isServing: true, modes, seen };
-  const missing = yield* until<string | undefined>((done) => world.agreement?.(done));
+  const { missing } = yield* world.probe({ probe: 'agreement' });
   if (missing === undefined) return { isServing: true, modes, seen };
   return { isServing: false, modes, seen: `${seen}; ${missing}` };
 }

@@ -1,7 +1,6 @@
 /** Ends synchronous work that does not return, such as an endless loop in a simulated node. */
 
 import { createContext, Script } from 'node:vm';
-import type { DrivenWorld } from '../../interfaces/world.ts';
 import { isInspected } from '../../support/inspector.ts';
 
 /** One step of a simulation counts as an endless loop after so much real time. */
@@ -35,9 +34,16 @@ const SLICE_MS = 500;
 /** A test that calls the simulation may replace the clock with a fake one. */
 const realNow = performance.now.bind(performance);
 
+interface Drivable {
+  drive(isDone: () => boolean): string | undefined;
+  nowNs(): number;
+  /** `drive` may be called again after it has returned. Otherwise it has to watch its own steps. */
+  readonly isResumable?: boolean;
+}
+
 /** Works like `world.drive`, but also returns when a step takes more than `limitMs` of real time. */
 export function driveWatched(
-  world: Pick<DrivenWorld, 'drive' | 'isResumable' | 'nowNs'>,
+  world: Drivable,
   isDone: () => boolean,
   limitMs: number,
 ): string | undefined {

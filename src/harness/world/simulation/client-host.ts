@@ -25,7 +25,7 @@ export interface ClientHostOptions {
   readonly spec: ClientSpec;
   readonly system: System;
   readonly cluster: ClusterSpec;
-  readonly addressOf: (sid: number) => string;
+  readonly addressOf: (node: number) => string;
   readonly clientPort: number;
   /** The present error of the client's wall clock. */
   readonly wallOffsetMs: () => number;
@@ -46,10 +46,10 @@ export class ClientHost extends CoreHost<ClientInput, ClientEffect> implements P
 
   constructor(options: ClientHostOptions) {
     const { stage, machine, hostId, spec } = options;
-    const hosts = spec.servers.map((sid) => ({
-      host: options.addressOf(sid),
+    const hosts = spec.servers.map((node) => ({
+      host: options.addressOf(node),
       port: options.clientPort,
-      server: sid,
+      server: node,
     }));
     const { sessionTimeoutMs, observed } = spec;
     const seed = `${stage.streams.seed}/${spec.label}`;

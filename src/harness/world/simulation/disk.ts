@@ -11,8 +11,8 @@
 
 import type { FileError, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
+import type { DurableFile, DurableFiles } from '../../interfaces/machines.ts';
 import { type DiskFailure, REMOVED_FILES } from '../../interfaces/world.ts';
-import type { DurableFile, DurableFiles } from '../../interfaces/world-capabilities.ts';
 import { Crash, drawFates, type Fates, type LossChances } from '../disk/crash-model.ts';
 import type { EventQueue, Scheduled } from './event-queue.ts';
 import type { Gate } from './gate.ts';

@@ -30,7 +30,7 @@ export interface ServerClock {
 export interface ServerHostOptions {
   readonly stage: Stage;
   readonly machine: Machine;
-  readonly sid: number;
+  readonly id: number;
   readonly incarnation: number;
   readonly core: Core<ServerEvent, ServerEffect>;
   readonly disk: SimulatedDisk;
@@ -70,11 +70,11 @@ export class ServerHost extends CoreHost<ServerInput, ServerEffect> {
   #armed: { effectsLeft: number; strike: () => void } | undefined;
 
   constructor(options: ServerHostOptions) {
-    const { stage, machine, sid, incarnation, core } = options;
-    super(stage, machine, sid, `server/${sid}/${incarnation}`, core);
+    const { stage, machine, id, incarnation, core } = options;
+    super(stage, machine, id, `server/${id}/${incarnation}`, core);
     this.#options = options;
-    this.#kills = stage.streams.stream(`kill/${sid}/${incarnation}`);
-    this.#load = stage.streams.stream(`load/${sid}/${incarnation}`);
+    this.#kills = stage.streams.stream(`kill/${id}/${incarnation}`);
+    this.#load = stage.streams.stream(`load/${id}/${incarnation}`);
     this.enqueue({ type: 'started', incarnation, seed: stage.streams.seed });
   }
 

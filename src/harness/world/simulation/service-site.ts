@@ -38,10 +38,10 @@ export class SimulatedServiceSite implements ServiceSite {
   ): ServiceMachine {
     const stage = this.#stage;
     const machine = this.plugIn(name, narration);
-    const sid = FIRST_ID + this.#count;
+    const id = FIRST_ID + this.#count;
     const disk = new SimulatedDisk({
       queue: stage.queue,
-      prng: stage.streams.stream(`disk/${sid}`),
+      prng: stage.streams.stream(`disk/${id}`),
       flushLatencyUs: FLUSH_US,
       chances: NO_DAMAGE,
     });
@@ -58,7 +58,7 @@ export class SimulatedServiceSite implements ServiceSite {
         life ??= new ServerHost({
           stage,
           machine,
-          sid,
+          id,
           core,
           disk,
           incarnation: ++incarnation,

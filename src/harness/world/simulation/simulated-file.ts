@@ -10,7 +10,7 @@
  * byte is copied once. Before anything else happens to the file, both get memory of their own.
  */
 import type { Prng } from '../../../base/prng.ts';
-import type { DurableFile } from '../../interfaces/world-capabilities.ts';
+import type { DurableFile } from '../../interfaces/machines.ts';
 import type { Crash, DataChange } from '../disk/crash-model.ts';
 
 interface PendingWrite {

@@ -4,11 +4,13 @@
  * so that the plan alone decides it; the trace hash is the proof.
  */
 
+import { required } from '../../../base/assert.ts';
 import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
+import { sleep, type Task } from '../../../base/task.ts';
+import type { CoreMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
-import type { Operator } from '../../interfaces/operator.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
 import type { System, TextQuestions } from '../../interfaces/system.ts';
 import type { MakeServer } from '../../interfaces/system-capabilities.ts';
@@ -16,25 +18,20 @@ import type {
   ClientSpec,
   DrivenWorld,
   Injection,
+  Preparation,
   ProbeResult,
-  ServerExit,
+  Remains,
   ServerFiles,
   Service,
   WorldClient,
 } from '../../interfaces/world.ts';
-import type { DurableFiles } from '../../interfaces/world-capabilities.ts';
 import { clientEndpoint, type MessageRecorder } from '../../messages/message-trace.ts';
-import {
-  type ConnectionTap,
-  type WireEvent,
-  type WireRecording,
-  WireTap,
-} from '../../messages/wire-tap/wire-tap.ts';
+import { type ConnectionTap, type WireEvent, WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { LogRecord } from '../../output/log-record.ts';
-import type { Plan } from '../../plan/plan.ts';
+import { heartbeatMsOf, type Plan } from '../../plan/plan.ts';
 import { HarnessError } from '../../support/harness-error.ts';
+import { BaseWorld } from '../shared/base-world.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
-import { ListingWorld } from '../shared/listing-world.ts';
 import { breakSteps } from './break-steps.ts';
 import { ClientHost } from './client-host.ts';
 import { askWord } from './dialogue.ts';
@@ -71,7 +68,7 @@ export interface WireWatcher {
 }
 
 interface Node {
-  readonly sid: number;
+  readonly id: number;
   readonly machine: Machine;
   readonly disk: SimulatedDisk;
   readonly gate: Gate;
@@ -114,15 +111,14 @@ const NETWORK_PACKET_EVERY_US = 10_000;
 /** 2026-01-01T00:00:00Z: wall clocks of simulated machines begin here. */
 export const EPOCH_MS = 1_767_225_600_000;
 
-export class SimulationWorld extends ListingWorld implements DrivenWorld {
-  readonly isResumable = true;
+export class SimulationWorld extends BaseWorld implements DrivenWorld {
   readonly name = 'simulation';
-  readonly streams: RandomStreams;
+  readonly machines: CoreMachines;
   readonly #plan: Plan;
   readonly #system: System;
   readonly #makeServer: MakeServer;
   readonly #questions: TextQuestions;
-  readonly logRecords: LogRecord[] = [];
+  readonly #logRecords: LogRecord[] = [];
   readonly #addresses: readonly NodeAddress[];
   readonly #clientPort: number;
   readonly #maxEvents: number;
@@ -136,11 +132,9 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
   readonly #cutClients = new Set<number>();
   /** Clients that lose their network again and again. */
   readonly #losses = new Map<number, Loss>();
-  readonly #services = new Map<string, Service>();
-  readonly #listeners: Array<(event: TracedEvent) => void> = [];
-  readonly #exits: ServerExit[] = [];
   readonly #tap: WireTap | undefined;
   readonly #tracer: SocketTracer | undefined;
+  #externals: ReadonlyMap<string, Service> = new Map();
   #nextHostId = 1000;
   #isStopped = false;
   #failure: string | undefined;
@@ -166,11 +160,10 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     this.#system = system;
     this.#questions = questions;
     this.#makeServer = makeServer;
-    this.#clientPort = Object.values(system.ports)[0] ?? 0;
+    this.#clientPort = required(Object.values(system.ports)[0], 'the port for clients');
     this.#addresses = addressesOf(system, plan.cluster.nodes);
     this.#maxEvents = maxEvents;
     const streams = new RandomStreams(plan.trunkSeed ?? plan.seed);
-    this.streams = streams;
     const queue = new EventQueue();
     const { networkLatencyMs, splitPerMille, windowBytes } = plan.knobs.simulation;
     const { isTapped = false, watch } = options;
@@ -190,10 +183,25 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     });
     this.#stage = { queue, network, hash: new TraceHash(), streams, epochMs: EPOCH_MS };
     this.#observer = this.#addMachine('observer', '10.0.255.1');
-    for (let sid = 1; sid <= plan.cluster.nodes; sid++) {
-      this.#addNode(sid);
-      this.#tracer?.follow(this.#node(sid).machine, sid, `server ${sid}`);
+    for (let id = 1; id <= plan.cluster.nodes; id++) {
+      this.#addNode(id);
+      this.#tracer?.follow(this.#node(id).machine, id, `server ${id}`);
     }
+    this.machines = {
+      kind: 'cores',
+      streams,
+      operator: simulatedOperator({
+        addresses: this.#addresses,
+        network,
+        from: this.#observer,
+        nodeOf: (id) => this.#node(id),
+      }),
+      drive: (isDone) => this.drive(isDone),
+      fingerprint: () => ({ traceHash: this.traceHash() }),
+      onTurn: (listener) => this.#onTurn(listener),
+      durableFiles: (id) => this.#node(id).disk.durableFilesBelow(DATA_DIR),
+      wires: () => this.#tap?.recording(),
+    };
   }
 
   #addMachine(name: string, address: string, gate?: Gate): Machine {
@@ -202,24 +210,24 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     return machine;
   }
 
-  #addNode(sid: number): void {
+  #addNode(id: number): void {
     const { knobs } = this.#plan;
     const gate = new Gate();
     const disk = new SimulatedDisk({
       gate,
       queue: this.#stage.queue,
-      prng: this.streams.stream(`disk/${sid}`),
+      prng: this.#stage.streams.stream(`disk/${id}`),
       flushLatencyUs: rangeUs(knobs.simulation.diskLatencyMs),
       chances: knobs.simulation,
     });
-    this.#nodes.set(sid, {
-      sid,
-      machine: this.#addMachine(`${sid}`, addressOf(sid), gate),
+    this.#nodes.set(id, {
+      id,
+      machine: this.#addMachine(`${id}`, addressOf(id), gate),
       gate,
       disk,
-      trouble: this.#troubleOf(sid, disk),
+      trouble: this.#troubleOf(id, disk),
       clock: {
-        uptimeMs: this.streams.stream(`clock/${sid}`).int(0, 100_000_000),
+        uptimeMs: this.#stage.streams.stream(`clock/${id}`).int(0, 100_000_000),
         wall: { offsetMs: 0, ratePerMille: 1000, sinceUs: 0 },
       },
       incarnation: 0,
@@ -230,16 +238,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     });
   }
 
-  get operator(): Operator {
-    return simulatedOperator({
-      addresses: this.#addresses,
-      network: this.#stage.network,
-      from: this.#observer,
-      nodeOf: (sid) => this.#node(sid),
-    });
-  }
-
-  #troubleOf(sid: number, disk: SimulatedDisk): DiskTrouble {
+  #troubleOf(id: number, disk: SimulatedDisk): DiskTrouble {
     const rules = this.#system.damageRules;
     if (rules !== undefined) disk.replaceFiles(DATA_DIR, rules.firstFiles(this.#plan.cluster));
     return new DiskTrouble({
@@ -247,21 +246,15 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       root: DATA_DIR,
       queue: this.#stage.queue,
       rules,
-      isRunning: () => this.#node(sid).life !== undefined,
-      kill: (done) => this.#kill(this.#node(sid), false, done),
-      start: () => this.#startNode(this.#node(sid)),
+      isRunning: () => this.#node(id).life !== undefined,
+      kill: (done) => this.#kill(this.#node(id), false, done),
+      start: () => this.#startNode(this.#node(id)),
       askIfServing: (done) =>
-        this.probe({ probe: 'mode', node: sid }, (result) =>
+        this.probeMode(id, (result) =>
           done(result.probe === 'mode' && !['not-serving', 'unreachable'].includes(result.mode)),
         ),
-      log: (line) => this.#node(sid).log.push(line),
+      log: (line) => this.#node(id).log.push(line),
     });
-  }
-
-  /** Damage may bring back an older copy of the files, so the copies begin before the nodes start. */
-  expect(actions: readonly Injection['action'][]): void {
-    if (!actions.includes('damage')) return;
-    for (const { trouble } of this.#nodes.values()) trouble.keepCopies();
   }
 
   /** Queue entries taken so far. */
@@ -292,7 +285,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     return this.#failure;
   }
 
-  onTurn(listener: (node: number, step?: unknown) => void): void {
+  #onTurn(listener: (node: number, step?: unknown) => void): void {
     const nodes = [...this.#nodes.values()];
     this.#stage.onTurn = (own, step) =>
       listener(nodes.findIndex(({ machine }) => machine === own) + 1, step);
@@ -306,12 +299,17 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     return this.#stage.queue.after(Math.round(delayMs * 1000), action);
   }
 
-  start(done: (error?: string) => void): void {
+  *start({ actions = [], externals = new Map() }: Preparation = {}): Task {
+    this.#externals = externals;
+    // Damage may bring back an older copy of the files, so the copies begin before the nodes start.
+    if (actions.includes('damage')) {
+      for (const { trouble } of this.#nodes.values()) trouble.keepCopies();
+    }
     for (const node of this.#nodes.values()) this.#startNode(node);
-    this.#soon(done);
+    yield* sleep(this, 0);
   }
 
-  openClient(spec: ClientSpec): WorldClient {
+  connect(spec: ClientSpec): WorldClient {
     const hostId = this.#nextHostId++;
     const address = `10.1.${(hostId - 1000) >> 8}.${(hostId - 1000) & 0xff}`;
     const machine = this.#addMachine(`c${spec.label}`, address);
@@ -328,7 +326,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       addressOf,
       clientPort: this.#clientPort,
       wallOffsetMs: () => this.#clientFaults.wallOffsetMs(spec.id),
-      services: this.#services,
+      services: this.#externals,
       serviceLatencyUs: rangeUs(this.#plan.knobs.simulation.networkLatencyMs),
       onCrash: (error) => {
         const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -366,7 +364,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     this.#unplug(client);
     if (everyMs === 0) return;
     const { queue } = this.#stage;
-    const prng = this.streams.stream(`losses/${client}`);
+    const prng = this.#stage.streams.stream(`losses/${client}`);
     const loss: Loss = { isOver: false };
     this.#losses.set(client, loss);
     const goOn = (): void => {
@@ -407,9 +405,9 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     if (machine !== undefined) this.#stage.network.unplug(machine);
   }
 
-  override inject(injection: Injection, done: Done): void {
+  protected override carryOut(injection: Injection, done: Done): void {
     this.#stage.hash.value(injection);
-    super.inject(injection, done);
+    super.carryOut(injection, done);
   }
 
   protected listPrimitives(): Primitives {
@@ -563,16 +561,16 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
   }
 
   /** Tries again and again: other faults may leave the cluster without a leader for a while. */
-  #changeMembers(members: Members, sid: number, isMember: boolean, done: Done): void {
+  #changeMembers(members: Members, id: number, isMember: boolean, done: Done): void {
     const limitNs = this.nowNs() + CHANGE_LIMIT_MS * 1e6;
-    const address = this.#addresses[sid - 1] as NodeAddress;
+    const address = this.#addresses[id - 1] as NodeAddress;
     let attempts = 0;
     const attempt = (): void => {
-      const client = this.openClient({
+      const client = this.connect({
         id: ADMINISTRATOR,
         servers: [...this.#nodes.keys()],
         sessionTimeoutMs: this.#plan.knobs.sessionTimeoutMs,
-        label: `members/${sid}/${this.#stage.queue.nowUs}`,
+        label: `members/${id}/${this.#stage.queue.nowUs}`,
       });
       attempts++;
       client.run(members.change(address, isMember, this.#plan.cluster), (outcome) => {
@@ -588,8 +586,8 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
   #probeMember(members: Members, node: number, done: (result: ProbeResult) => void): void {
     let newest: { readonly version: bigint; readonly nodes: readonly number[] } | undefined;
     let open = this.#nodes.size;
-    for (const sid of this.#nodes.keys()) {
-      this.#ask(sid, members.question, (end) => {
+    for (const id of this.#nodes.keys()) {
+      this.#ask(id, members.question, (end) => {
         const listed = end.kind === 'answered' ? members.listed(end.text) : undefined;
         if (listed !== undefined && listed.version >= (newest?.version ?? 0n)) newest = listed;
         if (--open > 0) return;
@@ -599,8 +597,8 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     }
   }
 
-  #ask(sid: number, word: string, done: Parameters<typeof askWord>[4]): void {
-    const question = { from: this.#observer, host: addressOf(sid), port: this.#clientPort };
+  #ask(id: number, word: string, done: Parameters<typeof askWord>[4]): void {
+    const question = { from: this.#observer, host: addressOf(id), port: this.#clientPort };
     askWord(this.#stage.network, question, word, WORD_TIMEOUT_MS, done);
   }
 
@@ -630,7 +628,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
 
   /** Waits for the server's next event: its tick writes one at least. */
   #probeClock(node: Node, done: (result: ProbeResult) => void): void {
-    const waitUs = 3 * this.#plan.cluster.tickTimeMs * 1000;
+    const waitUs = 3 * heartbeatMsOf(this.#plan.cluster) * 1000;
     this.#stage.queue.after(waitUs, () => {
       const { firstEvent: first, lastEvent: last } = node;
       if (first === undefined || last === undefined) {
@@ -645,50 +643,30 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     });
   }
 
-  serve(target: string, answer: Service): void {
-    this.#services.set(target, answer);
-  }
-
-  onEvent(listener: (event: TracedEvent) => void): void {
-    this.#listeners.push(listener);
-  }
-
-  /** Simulated time stands still while the harness works. */
-  takeLagMs(): number {
-    return 0;
-  }
-
-  durableFiles(node: number): DurableFiles {
-    return this.#node(node).disk.durableFilesBelow(DATA_DIR);
-  }
-
-  logs(node: number): readonly string[] {
-    return this.#node(node).log;
-  }
-
-  exits(): readonly ServerExit[] {
-    return this.#exits;
-  }
-
-  stop(done: (files: ReadonlyMap<number, ServerFiles>) => void): void {
+  *stop(): Task<Remains> {
     const files = new Map<number, ServerFiles>();
+    const logs = new Map<number, readonly string[]>();
     for (const node of this.#nodes.values()) {
       node.life?.end();
       node.life = undefined;
       node.disk.kill();
-      files.set(node.sid, node.disk.evidenceBelow(DATA_DIR));
+      files.set(node.id, node.disk.evidenceBelow(DATA_DIR));
+      logs.set(node.id, node.log);
     }
     this.#isStopped = true;
     this.#stage.queue.clear();
-    this.#soon(() => done(files));
+    yield* sleep(this, 0);
+    return {
+      files,
+      logs,
+      logRecords: this.#logRecords,
+      wires: this.#tap?.recording(),
+      traceHash: this.traceHash(),
+    };
   }
 
   traceHash(): string {
     return this.#stage.hash.hex();
-  }
-
-  wires(): WireRecording | undefined {
-    return this.#tap?.recording();
   }
 
   /** Tap only connections of peers and clients, not those of probes. */
@@ -704,15 +682,15 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     this.#stage.queue.after(0, () => (error === undefined ? done() : done(error)));
   }
 
-  #node(sid: number): Node {
-    const node = this.#nodes.get(sid);
-    if (node === undefined) throw new Error(`there is no server ${sid}`);
+  #node(id: number): Node {
+    const node = this.#nodes.get(id);
+    if (node === undefined) throw new Error(`there is no server ${id}`);
     return node;
   }
 
   #startNode(node: Node): void {
     if (this.#isStopped) return;
-    const { sid, machine, disk, clock } = node;
+    const { id, machine, disk, clock } = node;
     this.#stage.network.powerOn(machine);
     const { refusals } = disk;
     node.incarnation++;
@@ -721,17 +699,20 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     const life = new ServerHost({
       stage: this.#stage,
       machine,
-      sid,
+      id,
       incarnation: node.incarnation,
-      core: this.#makeServer(this.#configure(sid)),
+      core: this.#makeServer(this.#configure(id)),
       disk,
       clock,
       busyMs: this.#plan.knobs.simulation.busyMs,
       clientPort: this.#clientPort,
       subjects: this.#system.subjects,
       onTrace: (event) => this.#traced(node, event),
-      onRecord: ({ level, message, fields }) =>
-        this.logRecords.push({ node: node.sid, time: this.nowNs(), level, message, fields }),
+      onRecord: ({ level, message, fields }) => {
+        const record = { node: id, time: this.nowNs(), level, message, fields };
+        this.#logRecords.push(record);
+        this.emit('log', record);
+      },
       onLog: (line) => {
         node.log.push(line);
         if (node.log.length > MAX_LOG_LINES) node.log.shift();
@@ -739,15 +720,15 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       onExit: (code, reason, isCrash) => {
         if (!isCrash && node.trouble.excusesExit(disk.refusals > refusals))
           node.log.push(`ended with code ${code}: ${reason}`);
-        else this.#exits.push({ node: sid, time: this.nowNs(), code, reason, isCrash });
+        else this.emit('exit', { node: id, time: this.nowNs(), code, reason, isCrash });
         if (node.life === life) this.#processGone(node);
       },
     });
     node.life = life;
   }
 
-  #configure(sid: number): never {
-    const self = this.#addresses[sid - 1] as NodeAddress;
+  #configure(id: number): never {
+    const self = this.#addresses[id - 1] as NodeAddress;
     return this.#system.configure?.(self, this.#addresses, this.#plan.cluster) as never;
   }
 
@@ -756,7 +737,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     const seen = { now: event.now, wallMs: event.wallMs, trueMs };
     node.firstEvent ??= seen;
     node.lastEvent = seen;
-    for (const listener of this.#listeners) listener(event);
+    this.emit('protocol', event);
   }
 
   #processGone(node: Node): void {
@@ -787,7 +768,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       this.#soon(done, error);
     };
     if (life === undefined) {
-      finish(losesPower ? undefined : `server ${node.sid} does not run`);
+      finish(losesPower ? undefined : `server ${node.id} does not run`);
       return;
     }
     if (isAtOnce) life.end();
@@ -807,8 +788,8 @@ export function rangeUs([lowMs, highMs]: readonly [number, number]): readonly [n
   return [low, Math.max(low, Math.round(highMs * 1000))];
 }
 
-function addressOf(sid: number): string {
-  return `10.0.0.${sid}`;
+function addressOf(id: number): string {
+  return `10.0.0.${id}`;
 }
 
 function addressesOf({ ports }: System, nodes: number): readonly NodeAddress[] {

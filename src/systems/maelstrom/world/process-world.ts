@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { PipedMachines } from '../../../harness/interfaces/machines.ts';
 import { LagMeter } from '../../../harness/world/real/lag-meter.ts';
 import { Watchdog } from '../../../harness/world/real/watchdog.ts';
 import { requireWorld } from '../../../harness/world/shared/platform.ts';
@@ -17,6 +18,7 @@ export interface NodeProcessesOptions extends MaelstromOptions {
 
 export class NodeProcessWorld extends MaelstromWorld {
   readonly name = 'process';
+  readonly machines: PipedMachines = { kind: 'piped', takeLagMs: () => this.#lag.take() };
   readonly #options: NodeProcessesOptions;
   readonly #directory = mkdtempSync(join(tmpdir(), 'umpire-maelstrom-'));
   readonly #watchdog = new Watchdog();
@@ -51,11 +53,7 @@ export class NodeProcessWorld extends MaelstromWorld {
     else clearImmediate(timer);
   }
 
-  takeLagMs(): number {
-    return this.#lag.take();
-  }
-
-  traceHash(): null {
+  protected traceHash(): null {
     return null;
   }
 

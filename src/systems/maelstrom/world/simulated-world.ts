@@ -3,8 +3,8 @@
 import { formatCount } from '../../../base/counted.ts';
 import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
+import type { HandlerMachines } from '../../../harness/interfaces/machines.ts';
 import type { DrivenWorld, ServerFiles } from '../../../harness/interfaces/world.ts';
-import { TimedOutput } from '../../../harness/output/timed-output.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import type { Message } from '../node/message.ts';
@@ -27,9 +27,16 @@ export interface SimulatedNodesOptions extends MaelstromOptions {
 const MAX_EVENTS = 10_000_000;
 
 export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
-  readonly isResumable = true;
   readonly name = 'simulation';
-  readonly output = new TimedOutput();
+  readonly machines: HandlerMachines = {
+    kind: 'handlers',
+    streams: this.streams,
+    drive: (isDone) => this.#drive(isDone),
+    fingerprint: () => ({ traceHash: this.traceHash() }),
+    onTurn: (listener) => {
+      this.#onTurn = listener;
+    },
+  };
   readonly #options: SimulatedNodesOptions;
   readonly #queue = new EventQueue();
   readonly #hash = new TraceHash();
@@ -41,7 +48,7 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
     this.#options = options;
   }
 
-  drive(isDone: () => boolean): string | undefined {
+  #drive(isDone: () => boolean): string | undefined {
     while (!isDone()) {
       const action = this.#queue.take();
       if (action === undefined) return 'nothing is left to happen, and the run has not ended';
@@ -52,10 +59,6 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
     return undefined;
   }
 
-  onTurn(listener: (node: number) => void): void {
-    this.#onTurn = listener;
-  }
-
   nowNs(): number {
     return this.#queue.nowUs * 1000;
   }
@@ -64,11 +67,7 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
     return this.#queue.after(Math.round(delayMs * 1000), action);
   }
 
-  takeLagMs(): number {
-    return 0;
-  }
-
-  traceHash(): string {
+  protected traceHash(): string {
     return this.#hash.hex();
   }
 
@@ -87,7 +86,7 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
       reports: observed,
       received: (message) => this.#note(message),
       onTurn: () => this.#onTurn?.(node),
-      print: (line) => this.output.add(node, this.nowNs(), line),
+      print: (line) => this.emit('output', { node, line }),
       prngOf: (life) => this.streams.stream(`node/${name}/${life}`),
     });
   }

@@ -3,6 +3,8 @@
  * node runs is up to the subclass: as a child process, or as a pure core in a simulation.
  */
 import { RandomStreams } from '../../../base/prng.ts';
+import { all, type Task, until } from '../../../base/task.ts';
+import type { Machines } from '../../../harness/interfaces/machines.ts';
 import type {
   Done,
   Injection,
@@ -12,17 +14,19 @@ import type {
 } from '../../../harness/interfaces/primitives.ts';
 import type {
   ClientSpec,
+  Preparation,
+  Remains,
   ServerExit,
   ServerFiles,
-  Service,
   World,
   WorldClient,
   WorldName,
 } from '../../../harness/interfaces/world.ts';
+import { untilCarriedOut } from '../../../harness/interfaces/world-error.ts';
 import type { MessageRecorder } from '../../../harness/messages/message-trace.ts';
 import type { WireRecording } from '../../../harness/messages/wire-tap/wire-tap.ts';
 import { lastWordOf } from '../../../harness/output/last-words.ts';
-import { ListingWorld } from '../../../harness/world/shared/listing-world.ts';
+import { BaseWorld } from '../../../harness/world/shared/base-world.ts';
 import type { Body, Message } from '../node/message.ts';
 import { excerpt, isClientName } from '../protocol/parse-message.ts';
 import { type Latency, type MessageWatcher, Router } from '../protocol/router.ts';
@@ -85,14 +89,14 @@ const LINK_PROBE_MS = 500;
 /** Sends the greetings. */
 const STARTER = 'c0';
 
-export abstract class MaelstromWorld extends ListingWorld implements World {
+export abstract class MaelstromWorld extends BaseWorld implements World {
   abstract readonly name: WorldName;
-  readonly streams: RandomStreams;
+  abstract readonly machines: Machines;
+  protected readonly streams: RandomStreams;
   protected readonly router: Router;
   readonly #options: MaelstromOptions;
   readonly #nodes = new Map<number, Node>();
   readonly #names: readonly string[];
-  readonly #exits: ServerExit[] = [];
   /** Greetings that wait for an answer, by `msg_id`. */
   readonly #greetings = new Map<number, (reply: Body) => void>();
   #nextGreeting = 1;
@@ -118,15 +122,21 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
   }
 
   abstract nowNs(): number;
-  abstract takeLagMs(): number;
-  abstract traceHash(): string | null;
+  protected abstract traceHash(): string | null;
   protected abstract makeNode(node: number, name: string, reports: NodeReports): NodeHost;
   /** Nothing that was scheduled happens any more. */
   protected abstract cancelAll(): void;
   /** Called once, after the last node has ended. */
   protected abstract release(): void;
 
-  start(done: Done): void {
+  *start({ externals = new Map() }: Preparation = {}): Task {
+    const [target] = externals.keys();
+    if (target !== undefined)
+      throw new Error(`nodes have services of their own; ${target} cannot be added`);
+    yield* untilCarriedOut((done) => this.#start(done));
+  }
+
+  #start(done: Done): void {
     this.#startServices();
     this.router.attach(STARTER, 'client', ({ src, body }) => {
       const id = body.in_reply_to;
@@ -199,16 +209,18 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     if (this.router.has(dest) || /^c\d+$/.test(dest)) this.router.send(message, name);
     else {
       const text = excerpt(message);
-      const all = `${this.#names.join(', ')}, ${serviceNames.join(', ')}`;
+      const names = `${this.#names.join(', ')}, ${serviceNames.join(', ')}`;
       this.#break(
-        `${name} sent a message to ${dest}, which does not exist: ${text}. There are ${all}`,
+        `${name} sent a message to ${dest}, which does not exist: ${text}. There are ${names}`,
       );
     }
   }
 
   /** The first problem explains the others. */
   #break(problem: string): void {
-    this.#broken ??= problem;
+    if (this.#broken !== undefined || this.#isStopped) return;
+    this.#broken = problem;
+    this.emit('broken', problem);
   }
 
   #ended(number: number, exit: Omit<ServerExit, 'node' | 'time'>): void {
@@ -217,7 +229,7 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     node.end = exit.reason;
     // A node that never worked proves nothing about the system. The start reports it.
     if (this.#hasStarted && !this.#isStopped) {
-      this.#exits.push({ ...exit, node: number, time: this.nowNs() });
+      this.emit('exit', { ...exit, node: number, time: this.nowNs() });
     }
   }
 
@@ -280,7 +292,7 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     this.router.send({ src: STARTER, dest: node.name, body: { ...body, msg_id: id } });
   }
 
-  openClient(spec: ClientSpec): WorldClient {
+  connect(spec: ClientSpec): WorldClient {
     return new NodeClient({
       name: `c${++this.#clients}`,
       spec,
@@ -291,8 +303,8 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     });
   }
 
-  override inject(injection: Injection, done: Done): void {
-    super.inject(injection, (error) => this.schedule(0, () => done(error)));
+  protected override carryOut(injection: Injection, done: Done): void {
+    super.carryOut(injection, (error) => this.schedule(0, () => done(error)));
   }
 
   protected listPrimitives(): Primitives {
@@ -358,44 +370,24 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     return number === 1 ? 'leader' : 'follower';
   }
 
-  serve(target: string, _answer: Service): void {
-    throw new Error(`nodes have services of their own; ${target} cannot be added`);
-  }
-
-  /** Nodes report no events. */
-  onEvent(): void {}
-
-  logs(node: number): readonly string[] {
-    return this.#nodes.get(node)?.host.lastWords ?? [];
-  }
-
-  exits(): readonly ServerExit[] {
-    return this.#exits;
-  }
-
-  broken(): string | undefined {
-    return this.#broken;
-  }
-
-  stop(done: (files: ReadonlyMap<number, ServerFiles>, error?: string) => void): void {
+  *stop(): Task<Remains> {
     this.#isStopped = true;
     this.cancelAll();
     const files = new Map<number, ServerFiles>();
-    let left = this.#nodes.size;
-    const finish = (): void => {
-      this.release();
-      done(files);
-    };
-    if (left === 0) this.schedule(0, finish);
-    for (const [number, { host }] of this.#nodes) {
-      host.kill(() => {
-        files.set(number, host.files());
-        if (--left === 0) finish();
-      });
+    const logs = new Map<number, readonly string[]>();
+    function* end([number, { host }]: readonly [number, Node]): Task<string | undefined> {
+      const error = yield* until<string | undefined>((done) => host.kill(done));
+      files.set(number, host.files());
+      logs.set(number, host.lastWords);
+      return error;
     }
+    const errors = yield* all([...this.#nodes].map(end));
+    this.release();
+    const error = errors.find((one) => one !== undefined);
+    return { files, logs, wires: this.#wires(), traceHash: this.traceHash(), error };
   }
 
-  wires(): WireRecording {
+  #wires(): WireRecording {
     const { journal, count } = this.router;
     const links = ['nodes', 'services', 'clients'];
     return { links, events: journal, dropped: count - journal.length };

@@ -31,8 +31,7 @@ export const diskOf = (site: CaseSite, sid: number): SimulatedDisk =>
 /** The case fails if the server ends by itself. */
 export function startHost(
   stage: CaseSite,
-  options: Pick<ServerHostOptions, 'machine' | 'sid' | 'core' | 'disk'> &
-    Partial<ServerHostOptions>,
+  options: Pick<ServerHostOptions, 'machine' | 'id' | 'core' | 'disk'> & Partial<ServerHostOptions>,
 ): ServerHost {
   return new ServerHost({
     ...{ stage, incarnation: 1, clientPort: PORTS.client },

@@ -217,7 +217,7 @@ export class Servers {
   #host(role: Role, sid: number, machine: Machine, core: Core<ServerEvent, ServerEffect>): void {
     const disk = diskOf(this.#site, sid);
     if (role === 'leader') this.#leadersDisk = disk;
-    const host = startHost(this.#site, { machine, sid, core, disk, busyMs: 1 });
+    const host = startHost(this.#site, { machine, id: sid, core, disk, busyMs: 1 });
     this.#stops.push(() => host.stop(STOP_MS, () => {}));
   }
 

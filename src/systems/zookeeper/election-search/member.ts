@@ -53,7 +53,11 @@ export class Member {
   start(): void {
     const { machine, sid, config } = this;
     this.#host = startHost(this.#site, {
-      ...{ machine, sid, core: new Server(config), disk: this.#disk, incarnation: ++this.#starts },
+      machine,
+      id: sid,
+      core: new Server(config),
+      disk: this.#disk,
+      incarnation: ++this.#starts,
       onTrace: (event) => this.#see(event as ProtocolEvent),
     });
   }

@@ -6,7 +6,7 @@
 
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import type { DurableFile, DurableFiles } from '../../../harness/interfaces/world-capabilities.ts';
+import type { DurableFile, DurableFiles } from '../../../harness/interfaces/machines.ts';
 import {
   decodeEpoch,
   LOG_HEADER_SIZE_BYTES,

@@ -3,7 +3,9 @@ import type { Step } from '../../../../spec/kernel/model.ts';
 import { cannotTruncate, fromLeader } from '../../../../spec/models/zab/system-links.ts';
 import type { State } from '../../../../spec/models/zab/system-state.ts';
 import type { FileRequest } from '../../../base/file.ts';
+import { perform, type Task } from '../../../base/task.ts';
 import type { HeldConnection } from '../../../harness/interfaces/held-network.ts';
+import { failureOf } from '../../../harness/interfaces/world-error.ts';
 import { ConnectRequest, encodeFrame } from '../../../wire/client.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { Electorate } from './electorate.ts';
@@ -128,17 +130,15 @@ function flushLog({ core, sid }: Member): void {
   }
 }
 
-function* answerOf<Answer>(
-  ask: (done: (answer?: Answer) => void) => void,
-): Waiting<Answer | undefined> {
-  const answers: (Answer | undefined)[] = [];
-  ask((answer) => answers.push(answer));
-  while (answers.length === 0) yield;
-  return answers[0];
+function* resultOf<Result>(task: Task<Result>): Waiting<Result> {
+  const results: Result[] = [];
+  perform(task, (result) => results.push(result));
+  while (results.length === 0) yield;
+  return results[0] as Result;
 }
 
 function* inject({ ensemble: { world }, self: { node } }: Turn, action: 'kill' | 'start'): Waiting {
-  const error = yield* answerOf<string>((done) => world.inject({ action, node }, done));
+  const error = yield* resultOf(failureOf(world.inject({ action, node })));
   if (error !== undefined) throw new Error(`the ${action} of server ${node} failed: ${error}`);
 }
 
@@ -146,11 +146,8 @@ function* crash(turn: Turn): Waiting {
   const { ensemble, self } = turn;
   const { node } = self;
   yield* inject(turn, 'kill');
-  const seen = yield* answerOf<object>((done) =>
-    ensemble.world.probe({ probe: 'process', node }, done),
-  );
-  if (seen === undefined || !('state' in seen) || seen.state !== 'dead')
-    throw new Error(`the kill of server ${node} could not be verified`);
+  const { state } = yield* resultOf(ensemble.world.probe({ probe: 'process', node }));
+  if (state !== 'dead') throw new Error(`the kill of server ${node} could not be verified`);
   self.isUp = false;
   self.dial?.connection.close();
   self.electorate = new Electorate(node, ensemble.members.length, ensemble.network);

@@ -1,14 +1,14 @@
 /** The simulated world of a behaviour: server cores to which nothing happens unless the harness orders it. */
 import { startOf } from '../../../../spec/schedule/grain.ts';
 import { specOf } from '../../../../spec/schedule/scopes.ts';
-import type { TracedEvent } from '../../../base/server-core.ts';
-import type { HeldNetwork } from '../../../harness/interfaces/held-network.ts';
+import { sleep, type Task } from '../../../base/task.ts';
+import type { HeldMachines } from '../../../harness/interfaces/machines.ts';
 import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
 import type { Done, Primitives } from '../../../harness/interfaces/primitives.ts';
-import type { DrivenWorld, ServerExit, ServerFiles } from '../../../harness/interfaces/world.ts';
+import type { DrivenWorld, Remains } from '../../../harness/interfaces/world.ts';
 import type { Behaviour } from '../../../harness/plan/behaviour.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
-import { ListingWorld } from '../../../harness/world/shared/listing-world.ts';
+import { BaseWorld } from '../../../harness/world/shared/base-world.ts';
 import { EventQueue, type Scheduled } from '../../../harness/world/simulation/event-queue.ts';
 import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import { simulatedConfig } from '../nodes/cluster.ts';
@@ -21,21 +21,22 @@ function withoutClients(): never {
   throw new Error('a behaviour of a model has no clients');
 }
 
-export class CoreWorld extends ListingWorld implements DrivenWorld {
+export class CoreWorld extends BaseWorld implements DrivenWorld {
   readonly name = 'simulation';
-  readonly isResumable = true;
-  readonly held: HeldNetwork = {
-    takeDials: (node) => this.coreOf(node).dials.splice(0),
-    connect: (node, port) => this.coreOf(node).connect(port),
+  readonly machines: HeldMachines = {
+    kind: 'held',
+    held: {
+      takeDials: (node) => this.coreOf(node).dials.splice(0),
+      connect: (node, port) => this.coreOf(node).connect(port),
+    },
+    drive: (isDone) => this.#drive(isDone),
+    fingerprint: () => ({ traceHash: this.#hash.hex() }),
   };
-  readonly openClient = withoutClients;
-  readonly serve = withoutClients;
+  readonly connect = withoutClients;
   protected readonly probeMode = withoutClients;
   readonly #cores: readonly HeldCore[];
   readonly #queue = new EventQueue();
   readonly #hash = new TraceHash();
-  readonly #listeners: ((event: TracedEvent) => void)[] = [];
-  readonly #exits: ServerExit[] = [];
 
   constructor(plan: Plan, makeCore: MakeCore) {
     super();
@@ -53,11 +54,9 @@ export class CoreWorld extends ListingWorld implements DrivenWorld {
         holdsDisk: behaviour.holdsDisks === true,
         makeCore,
         hash: this.#hash,
-        onEvent: (event) => {
-          for (const listener of this.#listeners) listener(event);
-        },
+        onEvent: (event) => this.emit('protocol', event),
         onExit: (code, reason, isCrash) =>
-          this.#exits.push({ node: config.sid, time: this.nowNs(), code, reason, isCrash }),
+          this.emit('exit', { node: config.sid, time: this.nowNs(), code, reason, isCrash }),
       });
     });
   }
@@ -93,7 +92,7 @@ export class CoreWorld extends ListingWorld implements DrivenWorld {
     return this.#queue.after(1000 * delayMs, action);
   }
 
-  drive(isDone: () => boolean): string | undefined {
+  #drive(isDone: () => boolean): string | undefined {
     while (!isDone()) {
       const action = this.#queue.take();
       if (action === undefined) return 'nothing more can happen';
@@ -102,37 +101,15 @@ export class CoreWorld extends ListingWorld implements DrivenWorld {
     return undefined;
   }
 
-  start(done: Done): void {
-    this.schedule(0, () => {
-      for (const core of this.#cores) core.start();
-      done();
-    });
+  *start(): Task {
+    yield* sleep(this, 0);
+    for (const core of this.#cores) core.start();
   }
 
-  stop(done: (files: ReadonlyMap<number, ServerFiles>) => void): void {
+  *stop(): Task<Remains> {
     this.#queue.clear();
-    this.schedule(0, () =>
-      done(new Map(this.#cores.map(({ disk }, index) => [index + 1, disk.files]))),
-    );
-  }
-
-  onEvent(listener: (event: TracedEvent) => void): void {
-    this.#listeners.push(listener);
-  }
-
-  exits(): readonly ServerExit[] {
-    return this.#exits;
-  }
-
-  traceHash(): string {
-    return this.#hash.hex();
-  }
-
-  takeLagMs(): number {
-    return 0;
-  }
-
-  logs(): readonly string[] {
-    return [];
+    yield* sleep(this, 0);
+    const files = new Map(this.#cores.map(({ disk }, index) => [index + 1, disk.files]));
+    return { files, logs: new Map(), traceHash: this.#hash.hex() };
   }
 }

@@ -2,12 +2,13 @@
 import { names } from '../../../../spec/kernel/value.ts';
 import type { Sid } from '../../../../spec/models/zab/system-state.ts';
 import { nothing, type ServerView, type View } from '../../../../spec/schedule/view.ts';
-import { assert } from '../../../base/assert.ts';
+import { required } from '../../../base/assert.ts';
 import type { ProtocolEvent, ProtocolState } from '../../../base/protocol-event.ts';
 import type { HeldDial, HeldNetwork } from '../../../harness/interfaces/held-network.ts';
-import type { World } from '../../../harness/interfaces/world.ts';
+import type { ServerExit, World } from '../../../harness/interfaces/world.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import { STEP_POLL_MS } from '../../../harness/run/follow-steps.ts';
+import { collectExits } from '../../../harness/world/shared/listeners.ts';
 import { CoreWorld } from './core-world.ts';
 import { Electorate } from './electorate.ts';
 import type { HeldCore } from './held-core.ts';
@@ -40,16 +41,20 @@ export class Ensemble {
   readonly world: World;
   readonly network: HeldNetwork;
   readonly members: readonly Member[];
+  /** The servers that have ended by themselves so far. */
+  readonly exits: readonly ServerExit[];
   /** The connections that have an open end, the oldest first. */
   links: LearnerLink[] = [];
   /** So often a wait looks at the servers. Counting looks, and not time, leaves out the time in which the harness stood still. */
   readonly patience: number;
 
   constructor(plan: Plan, world: World, isTraced: (node: number) => boolean) {
-    assert(world.held !== undefined, 'the world holds the messages', { world: world.name });
+    const { machines } = world;
+    const held = 'held' in machines ? machines.held : undefined;
     this.plan = plan;
     this.world = world;
-    this.network = world.held;
+    this.network = required(held, 'the network that holds the messages');
+    this.exits = collectExits(world);
     const cores = world instanceof CoreWorld ? world : undefined;
     this.patience = cores === undefined ? plan.knobs.operationTimeoutMs / STEP_POLL_MS : 0;
     this.members = names('s', plan.cluster.nodes).map((sid, index): Member => {
@@ -65,7 +70,7 @@ export class Ensemble {
         electorate: new Electorate(node, plan.cluster.nodes, this.network),
       };
     });
-    world.onEvent((traced) => {
+    world.on('protocol', (traced) => {
       const event = traced as ProtocolEvent;
       const member = this.members[event.node - 1] as Member;
       member.events.push(event);
@@ -82,7 +87,7 @@ export class Ensemble {
     for (let looks = 0; ; looks++) {
       this.collect();
       if (isDone()) return;
-      if (looks >= this.patience || this.world.exits().length > 0) throw new Refusal(missing);
+      if (looks >= this.patience || this.exits.length > 0) throw new Refusal(missing);
       yield;
     }
   }

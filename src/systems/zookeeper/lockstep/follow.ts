@@ -42,9 +42,9 @@ export function* follow(
       continue;
     }
     const doubt = doubtOf(ensemble, startedNs, isDefinite);
-    const exits = ensemble.world
-      .exits()
-      .map(({ node, reason }) => `s${node} has stopped: ${reason.split('\n')[0]}`);
+    const exits = ensemble.exits.map(
+      ({ node, reason }) => `s${node} has stopped: ${reason.split('\n')[0]}`,
+    );
     yield {
       ...described,
       isFollowed: false,
@@ -85,7 +85,7 @@ function* compare(step: TakenStep, ensemble: Ensemble): Waiting<Outcome> {
     if (found.length === 0) return { found, isDefinite: true };
     const isDefinite = isOffTheWay(step, seen);
     if (isDefinite) looksLeft = Math.min(looksLeft, SETTLE_MS / STEP_POLL_MS);
-    if (looksLeft <= 0 || ensemble.world.exits().length > 0) return { found, isDefinite };
+    if (looksLeft <= 0 || ensemble.exits.length > 0) return { found, isDefinite };
     yield;
   }
 }

@@ -109,7 +109,7 @@ function kindOf(service: string, { steps, isOfServers, ...row }: Row): FaultKind
       injections: [],
       expectations: [],
       steps: ({ world }) =>
-        steps({ deployment: world.used?.get(service) as Deployment, world, victims }, params),
+        steps({ deployment: world.services?.get(service) as Deployment, world, victims }, params),
     }),
   };
 }

@@ -18,15 +18,13 @@ test('strikes the server whose log shows the step, at that moment', () => {
   };
   const plan: Plan = { ...drawn, faults: [fault] };
   let loggedNs = 0;
-  const wrap = (world: World): World =>
-    Object.assign(world, {
-      onLoggedStep(listener: (node: number, act: string) => void) {
-        world.schedule(4000, () => {
-          loggedNs = world.nowNs();
-          listener(2, 'Logged');
-        });
-      },
+  const wrap = (world: World): World => {
+    world.schedule(4000, () => {
+      loggedNs = world.nowNs();
+      world.emit('logged-step', { node: 2, act: 'Logged' });
     });
+    return world;
+  };
   const { result } = runSimulated(plan, workload, { now: () => Date.now(), commit: null, wrap });
   expect(result.faults[0]).toMatchObject({ kind: 'kill', nodes: [2], requested: loggedNs });
 });

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
 import { generatePlan } from '../../../../src/harness/generate/generator.ts';
+import { WorldError } from '../../../../src/harness/interfaces/world-error.ts';
 import { faultKinds } from '../../../../src/harness/nemesis/faults.ts';
 import { refusalSteps } from '../../../../src/harness/nemesis/refusal-steps.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';
@@ -22,10 +23,11 @@ test.each([
 ])('a flapping cut whose turns fail from %d ms on: %s', async (failsMs, verdict) => {
   const cluster = new MockCluster();
   const inject = cluster.inject.bind(cluster);
-  cluster.inject = (injection, done) =>
-    injection.action === 'cut' && cluster.nowMs > failsMs
-      ? cluster.schedule(1, () => done('the filter is gone'))
-      : inject(injection, done);
+  cluster.inject = function* (injection) {
+    if (injection.action === 'cut' && cluster.nowMs > failsMs)
+      throw new WorldError('the filter is gone');
+    yield* inject(injection);
+  };
   const step = { fault: 'partition-datacenters', params: { periodMs: 300 }, forMs: 3000 };
   const result = await run(cluster, step);
   expect(result.verdict, result.sentence).toBe(verdict);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { perform } from '../../../../src/base/task.ts';
+import { now, perform } from '../../../../src/base/task.ts';
 import { OldConnections } from '../../../../src/harness/nemesis/old-connections.ts';
 
 /** Each look at the world takes the next of `looks`. `heal` returns how many are left at its end. */
 function scene(looks) {
   const world = {
     schedule: (_, action) => action(),
-    retransmissions: (done) => done(new Map(Object.entries(looks.shift()))),
+    probe: () => now({ counts: new Map(Object.entries(looks.shift())) }),
   };
   const state = { isFaultHeld: false, stops: 0 };
   const clock = {

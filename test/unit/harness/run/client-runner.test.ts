@@ -30,8 +30,9 @@ function stage({ limitMs }: { readonly limitMs?: number } = {}) {
   const run = {
     plan: { seed: 'f', knobs: { operationTimeoutMs: 10, sessionTimeoutMs: 10 } },
     world: {
+      machines: { kind: 'real' },
       nowNs: () => 0,
-      openClient: () => {
+      connect: () => {
         clients++;
         return client;
       },

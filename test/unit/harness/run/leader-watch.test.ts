@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { perform } from '../../../../src/base/task.ts';
+import { perform, sleep } from '../../../../src/base/task.ts';
 import { HistoryRecorder } from '../../../../src/harness/history/history.ts';
 import type { Mode, World } from '../../../../src/harness/interfaces/world.ts';
 import { singleLeader } from '../../../../src/harness/judge/single-leader.ts';
@@ -15,10 +15,11 @@ function watch(modeOf: (node: number, atMs: number) => Mode, answerMs: number[],
   const world = {
     nowNs: () => queue.nowUs * 1000,
     schedule: (ms, action) => queue.after(ms * 1000, action),
-    probe(probe, done) {
+    *probe(probe) {
       const { node } = probe as { node: number };
       const mode = modeOf(node, queue.nowUs / 1000);
-      world.schedule(answerMs[node - 1] ?? 0, () => done({ probe: 'mode', mode }));
+      yield* sleep(world, answerMs[node - 1] ?? 0);
+      return { probe: 'mode', mode };
     },
   } as World;
   const recorder = new HistoryRecorder(world, 0);

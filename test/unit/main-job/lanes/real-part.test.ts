@@ -1,6 +1,7 @@
 /** The choice between containers and processes, with a testbed whose runs end as each test says. */
 
 import { expect, test } from 'vitest';
+import { now } from '../../../../src/base/task.ts';
 import { makeEngine } from '../../../../src/jobs/engine/engine.ts';
 import { contextFor } from '../../../../src/jobs/engine/run-context.ts';
 import { Lane } from '../../../../src/main-job/lanes/lane.ts';
@@ -19,7 +20,7 @@ function observedRun(plan, isFailed) {
 
 function fileJob({ runPlan }) {
   const engine = { ...makeEngine(new Map([[register.name, register]])), runPlan };
-  const makeWorld = async (name) => ({ name, primitives: {}, stop: (done) => done() });
+  const makeWorld = async (name) => ({ name, primitives: {}, stop: () => now({}) });
   return {
     request: { ...request, seed: '7', workloads: [register.name], nemesis: [] },
     world: 'process',

@@ -3,6 +3,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
+import { required } from '../../../../base/assert.ts';
 import type { UsedServices } from '../../../interfaces/used-services.ts';
 import { ContainerAgent } from '../container-agent.ts';
 import type { Adoption } from '../server-container.ts';
@@ -76,7 +77,7 @@ export class ComposeProject {
     const listed = await this.#docker.listContainers({ all: true, filters });
     this.#containers = await Promise.all(
       listed.map(async ({ Id, Labels }) => [
-        Labels[`${LABEL}.service`] ?? '',
+        required(Labels[`${LABEL}.service`], `the service of the container ${Id}`),
         await this.#docker.getContainer(Id).inspect(),
       ]),
     );

@@ -30,7 +30,7 @@ export function* inSession(
   program: Program<string | undefined>,
 ): Task<string | undefined> {
   const label = `administrator/${world.nowNs()}`;
-  const client = world.openClient({
+  const client = world.connect({
     id: ADMINISTRATOR,
     servers,
     sessionTimeoutMs: SESSION_MS,

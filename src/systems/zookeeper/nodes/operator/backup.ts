@@ -6,7 +6,7 @@ import { type Task, until } from '../../../../base/task.ts';
 import { ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
 import type { FaultKind } from '../../../../harness/interfaces/fault-kind.ts';
-import type { Operator } from '../../../../harness/interfaces/operator.ts';
+import { operatorOf } from '../../../../harness/interfaces/machines.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
 import type { Plan } from '../../../../harness/plan/plan.ts';
 import { quorumRuleOf } from '../../../../harness/plan/voters.ts';
@@ -44,7 +44,7 @@ function* command(
       done(given);
     };
     world.schedule(PATIENCE_MS, () => answer({ ok: false, reason: 'it never answered' }));
-    world.operator?.command(node, name, upload, answer);
+    operatorOf(world).command(node, name, upload, answer);
   });
 }
 
@@ -54,7 +54,7 @@ function backUp(world: World, node: number, backups: Uint8Array[]): Task<string 
     const answer = yield* command(world, node, 'snapshot');
     if (!answer.ok) return `server ${node} took no snapshot: ${answer.reason}`;
     const { path = '' } = answer.values;
-    const file = world.operator?.files(node).get(path.replace('/data/', ''));
+    const file = operatorOf(world).files(node).get(path.replace('/data/', ''));
     if (file === undefined) return `server ${node} does not have its snapshot ${path}`;
     backups.push(file);
     return undefined;
@@ -67,7 +67,7 @@ function backUp(world: World, node: number, backups: Uint8Array[]): Task<string 
  */
 export function* restore({ seed, cluster }: Plan, world: World): Task<string | undefined> {
   const prng = prngStream(seed, 'restore');
-  const nodes = (world.operator as Operator).addresses.map(({ node }) => node);
+  const nodes = operatorOf(world).addresses.map(({ node }) => node);
   const rule = quorumRuleOf(cluster);
   const source = prng.pick(nodes);
   const candidates = rule.voters.filter((node) => hasWeight(rule, node));
@@ -83,11 +83,11 @@ export function* restore({ seed, cluster }: Plan, world: World): Task<string | u
   }
   function* loseTarget(): Task<string | undefined> {
     const others = nodes.filter((node) => node !== target);
-    yield* until<unknown>((done) => world.inject({ action: 'power-loss', node: target }, done));
+    yield* world.inject({ action: 'power-loss', node: target });
     const problem = isQuorum(rule, others)
       ? yield* expectAll('before', `after a restore on server ${target} and its crash`, others)
       : undefined;
-    yield* until<unknown>((done) => world.inject({ action: 'start', node: target }, done));
+    yield* world.inject({ action: 'start', node: target });
     return problem;
   }
   const backups: Uint8Array[] = [];
@@ -115,7 +115,7 @@ export function* restore({ seed, cluster }: Plan, world: World): Task<string | u
     (yield* write('later'));
   if (problem !== undefined) return problem;
   for (const action of ['power-loss', 'start'] as const) {
-    for (const node of nodes) yield* until<unknown>((done) => world.inject({ action, node }, done));
+    for (const node of nodes) yield* world.inject({ action, node });
   }
   return yield* expectAll('before, later', 'after a restore and a loss of power');
 }

@@ -26,7 +26,7 @@ export class Bystanders {
 
   /** Connects a client to this server. The client reads the node again and again, with pauses of `pauseMs`. */
   add(node: number, pauseMs: number): void {
-    const client = this.#world.openClient({
+    const client = this.#world.connect({
       id: FIRST_ID + node,
       servers: [node],
       sessionTimeoutMs: SESSION_MS,

@@ -28,7 +28,7 @@ export function strikeAtChange(
   }
   if (crashAfterMs === undefined && restartedAtChange === undefined) return;
   let isArmed = true;
-  world.onEvent(({ act, args, node }) => {
+  world.on('protocol', ({ act, args, node }) => {
     if (!isArmed || act !== 'ProposalSent' || !('members' in args)) return;
     isArmed = false;
     const task = crashAfterMs === undefined ? restart(Number(restartedAtChange)) : crashAll(node);

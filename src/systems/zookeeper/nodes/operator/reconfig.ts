@@ -9,6 +9,7 @@ import type {
   FaultKind,
   FaultSite,
 } from '../../../../harness/interfaces/fault-kind.ts';
+import { operatorOf } from '../../../../harness/interfaces/machines.ts';
 import type { Operator } from '../../../../harness/interfaces/operator.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
 import type { ClusterSpec } from '../../../../harness/plan/plan.ts';
@@ -102,7 +103,7 @@ function* changeTo(
   { world, cluster, complain }: FaultSite,
 ): Task<string | undefined> {
   for (const target of targets) {
-    const lines = linesOf(target, world.operator as Operator);
+    const lines = linesOf(target, operatorOf(world));
     const mistakes: string[] = [];
     const problem = yield* insist(world, () =>
       inSession(
@@ -131,7 +132,7 @@ const NONSENSE = new Uint8Array(8).fill(0xff);
 
 /** Waits until each server listens on its ports, and on no others. Returns the port that stays wrong, if there is one. */
 function wrongPort({ moved }: Target, world: World): Task<string | undefined> {
-  const operator = world.operator as Operator;
+  const operator = operatorOf(world);
   return insist(world, function* () {
     for (const { node, ports } of operator.addresses) {
       for (const name of ['client', 'election']) {

@@ -1,9 +1,10 @@
 /** The drill in which a majority loses its disks and takes a write. Data is lost, but all servers must end with one tree. */
 import { prngStream } from '../../../../base/prng.ts';
-import { type Task, until } from '../../../../base/task.ts';
+import type { Task } from '../../../../base/task.ts';
 import { ensureNode } from '../../../../client/core/recipes/parents.ts';
 import { zk } from '../../../../client/core/zk.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
+import { failureOf } from '../../../../harness/interfaces/world-error.ts';
 import type { Plan } from '../../../../harness/plan/plan.ts';
 import type { Program } from '../../../../program/program.ts';
 import { inSession, insist } from './administration.ts';
@@ -13,8 +14,12 @@ export function* wipeMajority({ seed, cluster }: Plan, world: World): Task<strin
     Array.from({ length: cluster.nodes }, (_, index) => index + 1),
   );
   const wiped = nodes.slice(0, (nodes.length >> 1) + 1);
-  function* each(action: 'kill' | 'start', some: readonly number[]): Task<void> {
-    for (const node of some) yield* until<unknown>((done) => world.inject({ action, node }, done));
+  function* killAll(): Task {
+    // The kill of a server that has exited by itself fails. A checker reports that exit.
+    for (const node of nodes) yield* failureOf(world.inject({ action: 'kill', node }));
+  }
+  function* start(some: readonly number[]): Task {
+    for (const node of some) yield* world.inject({ action: 'start', node });
   }
   /** Writes through each server, and compares their trees. */
   function* agree(some: readonly number[], path: string): Task<string | undefined> {
@@ -36,16 +41,14 @@ export function* wipeMajority({ seed, cluster }: Plan, world: World): Task<strin
     });
   }
   // The intact servers get a later epoch than the one that the wiped ones will use again.
-  yield* each('kill', nodes);
-  yield* each('start', nodes);
+  yield* killAll();
+  yield* start(nodes);
   const unprepared = yield* agree(nodes, '/before-wipe');
-  yield* each('kill', nodes);
+  yield* killAll();
   for (const node of wiped)
-    yield* until<unknown>((done) =>
-      world.inject({ action: 'damage', damage: 'wipe', seed: 0, node }, done),
-    );
-  yield* each('start', wiped);
+    yield* world.inject({ action: 'damage', damage: 'wipe', seed: 0, node });
+  yield* start(wiped);
   const unwritten = yield* agree(wiped, '/after-wipe');
-  yield* each('start', nodes.slice(wiped.length));
+  yield* start(nodes.slice(wiped.length));
   return unprepared ?? unwritten ?? (yield* agree(nodes, '/after-return'));
 }

@@ -2,7 +2,7 @@
 
 import { type Task, until } from '../../../../base/task.ts';
 import type { FaultKind } from '../../../../harness/interfaces/fault-kind.ts';
-import type { Operator } from '../../../../harness/interfaces/operator.ts';
+import { operatorOf } from '../../../../harness/interfaces/machines.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
 import { encode } from '../../../../wire/jute.ts';
 import {
@@ -49,7 +49,7 @@ function firstPackets(leader: number): readonly Uint8Array[] {
 
 /** Only a leader listens on the quorum port. */
 function* dialAll(world: World): Task<string | undefined> {
-  const operator = world.operator as Operator;
+  const operator = operatorOf(world);
   for (const { node, ports } of operator.addresses) {
     let isRefusing: boolean = true;
     for (const bytes of firstPackets(node)) {

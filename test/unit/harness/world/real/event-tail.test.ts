@@ -1,4 +1,5 @@
 import { appendFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { EventTail } from '../../../../../src/harness/world/real/event-tail.ts';
@@ -33,5 +34,20 @@ test.each([1, 100_000, 600_000])(
       [1, true],
       [2, true],
     ]);
+  },
+);
+
+test.skipIf(process.platform === 'win32')(
+  'a file that cannot be opened is a failure, and a missing one is not',
+  async () => {
+    const { path, tail } = followed();
+    tail.read();
+    expect(tail.failure).toBeUndefined();
+    // Not even root can open a socket as a file.
+    const socket = createServer();
+    onTestFinished(() => void socket.close());
+    await new Promise((listening) => socket.listen(path, listening));
+    tail.read();
+    expect(tail.failure).toContain('the events of a server cannot be read');
   },
 );

@@ -1,5 +1,6 @@
 /** Windows is only pretended here. test/process/windows.test.ts tests the commands. */
 import { beforeEach, expect, test, vi } from 'vitest';
+import { promised } from '../../../../../src/harness/support/promised.ts';
 import { ContainerWorld } from '../../../../../src/harness/world/container/container-world.ts';
 import { enterNamespaces } from '../../../../../src/harness/world/namespace/enter.ts';
 import { NamespaceWorld } from '../../../../../src/harness/world/namespace/namespace-world.ts';
@@ -34,5 +35,5 @@ test('on Windows, namespaces cannot be entered', async () => {
 test('on Windows, a running cluster without commands can be tested', async () => {
   const world: RunningWorld = Reflect.construct(RunningWorld, [{ ...options, running }]);
   expect(world.name).toBe('running');
-  await new Promise((stopped) => world.stop(stopped));
+  await promised(world.stop());
 });
