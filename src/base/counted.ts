@@ -1,4 +1,4 @@
-/** Counts as people read them, the same on every host. Ids, ports and zxids are not counts. */
+/** Counts as people read them, the same on every host. Ids and ports are not counts. */
 
 /** Writes 1234567 as `1,234,567`. */
 export function formatCount(count: number): string {

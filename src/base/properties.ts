@@ -17,12 +17,7 @@ export const properties = {
   'Differs from the model': { checkers: ['lockstep'] },
   'Acknowledged write lost': {
     kinds: [
-      ...[
-        'acknowledged-write-lost',
-        'acknowledged-write-replaced',
-        'zxid-used-twice',
-        'element-lost',
-      ],
+      ...['acknowledged-write-lost', 'acknowledged-write-replaced', 'element-lost'],
       ...['element-missing-at-end', 'value-lost', 'item-lost', 'edit-lost'],
       ...['lost-increment', 'lost-write', 'unseen-record', 'record-missing-at-end'],
     ],

@@ -12,8 +12,9 @@
  * In version 2 a leader sends its outstanding proposals after NEWLEADER. In version 1 they may also come before it.
  */
 import type { Members } from './quorum-rule.ts';
+import { TRACED_EVENT_VERSION } from './server-core.ts';
 
-export const PROTOCOL_EVENT_VERSION = 2;
+export const PROTOCOL_EVENT_VERSION = TRACED_EVENT_VERSION;
 
 export type SyncMode = 'DIFF' | 'TRUNC' | 'SNAP';
 export type RoleName = 'looking' | 'leading' | 'following' | 'observing' | 'standalone' | 'stopped';

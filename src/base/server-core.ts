@@ -35,6 +35,9 @@ export type ServerInput =
 /** `now` is the server's own monotonic clock in integer milliseconds. */
 export type ServerEvent = ServerInput & Clocks;
 
+/** The `v` of the events of the built-in servers. A stored run with a higher one is refused. */
+export const TRACED_EVENT_VERSION = 2;
+
 /** One step of a server's protocol, as the server reports it. */
 export interface TracedEvent {
   readonly v: number;

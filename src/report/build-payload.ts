@@ -5,6 +5,7 @@ import { printable } from '../base/plain-text.ts';
 import type { HistoryEntry } from '../checker/history.ts';
 import { propertyOfCheck } from '../checker/properties.ts';
 import { isAnswered } from '../harness/facts/answered.ts';
+import type { ProtocolView } from '../harness/interfaces/protocol-view.ts';
 import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
 import { operationText } from '../harness/judge/finding-text.ts';
 import { beginningOf } from '../harness/judge/met-faults.ts';
@@ -26,6 +27,7 @@ import {
   type PayloadAnomaly,
   type PayloadFault,
 } from './payload.ts';
+import { positionHeading, positionOf } from './positions.ts';
 import { serverTimeline } from './server-spans.ts';
 import { openingOf } from './story.ts';
 import { anomalyTimes, endOfRun } from './times.ts';
@@ -48,7 +50,7 @@ export function buildPayload(input: ReportInput): Payload {
   const operations = reportOperations(input);
   const end = endOfRun(input);
   const anomalies = payloadAnomalies(input, operations);
-  const { spans, marks } = serverTimeline(input.events, end);
+  const { spans, marks } = serverTimeline(input, end);
   const failure = failureOf(input);
   const example = failure?.example;
   const nodeWord = nodeWordOf(input.plan);
@@ -58,7 +60,8 @@ export function buildPayload(input: ReportInput): Payload {
     end,
     nodes: input.result.nodes,
     nodeWord,
-    operations: operationColumns(operations, dictionary),
+    positionName: positionHeading(input.history, input.protocol) ?? null,
+    operations: operationColumns(operations, dictionary, input.protocol),
     faults: input.result.faults.map((fault) => payloadFault(fault, input.result)),
     spans: spans.length > 0 ? spans : askedRoles(input, end),
     marks,
@@ -90,6 +93,7 @@ function printableTrace(trace: MessageTrace): MessageTrace {
 function operationColumns(
   operations: readonly ReportOperation[],
   dictionary: Dictionary,
+  protocol: ProtocolView | undefined,
 ): OperationColumns {
   const columns = {
     index: [] as number[],
@@ -104,7 +108,7 @@ function operationColumns(
     value: [] as number[],
     result: [] as number[],
     error: [] as number[],
-    zxid: [] as number[],
+    position: [] as number[],
     session: [] as number[],
     op: [] as number[],
     node: [] as number[],
@@ -126,7 +130,7 @@ function operationColumns(
     columns.value.push(dictionary.add(valueWords(invoke.value)));
     columns.result.push(dictionary.add(resultText(invoke, completion)));
     columns.error.push(dictionary.add(completion?.error));
-    columns.zxid.push(dictionary.add(completion?.zxid));
+    columns.position.push(dictionary.add(positionOf(completion, protocol)));
     columns.session.push(dictionary.add(completion?.session ?? invoke.session));
     columns.op.push(dictionary.add(invoke.op));
     columns.node.push(completion?.node ?? 0);

@@ -1,7 +1,8 @@
-/** The input of a report. All of it is data from a run directory. */
+/** The input of a report. All of it but `protocol` is data from a run directory. */
 
 import type { HistoryEntry } from '../checker/history.ts';
 import type { TimedEvent } from '../harness/interfaces/evidence.ts';
+import type { ProtocolView } from '../harness/interfaces/protocol-view.ts';
 import type { Claim, Goal, RunResult, Verdict } from '../harness/interfaces/result.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { JobDetails } from '../harness/judge/job-result.ts';
@@ -15,8 +16,10 @@ export interface ReportInput {
   readonly result: RunResult;
   readonly plan: Plan;
   readonly history: readonly HistoryEntry[];
-  /** By sid, in each node's own order. */
+  /** By node, in each node's own order. */
   readonly events: ReadonlyMap<number, readonly TimedEvent[]>;
+  /** Absent if the nodes of the system report no events. */
+  readonly protocol?: ProtocolView | undefined;
   readonly messageTrace?: Recording['messageTrace'];
   readonly output?: Recording['output'];
   readonly logRecords?: Recording['logRecords'];

@@ -5,6 +5,7 @@
  */
 
 import type { NodeWord } from '../base/node-word.ts';
+import type { ServerRole, StepMark } from '../harness/interfaces/protocol-view.ts';
 import type { Certainty } from '../harness/interfaces/result.ts';
 import type { Example } from '../harness/messages/mentions.ts';
 import type { MessageTrace } from '../harness/messages/message-trace.ts';
@@ -37,10 +38,11 @@ export interface OperationColumns {
   readonly value: readonly number[];
   readonly result: readonly number[];
   readonly error: readonly number[];
-  readonly zxid: readonly number[];
+  /** See `ProtocolView.position`. */
+  readonly position: readonly number[];
   readonly session: readonly number[];
   readonly op: readonly number[];
-  /** sid that answered; 0 where unknown. */
+  /** The node that answered; 0 where unknown. */
   readonly node: readonly number[];
 }
 
@@ -60,20 +62,7 @@ export interface PayloadFault {
   readonly need: string | null;
 }
 
-/**
- * The role of a server between two moments. `down` is inferred from the gap between incarnations. An `elected` server does not lead
- * until a quorum has accepted its epoch.
- */
-export type ServerRole =
-  | 'looking'
-  | 'elected'
-  | 'leading'
-  | 'following'
-  | 'observing'
-  | 'standalone'
-  | 'down'
-  | 'serving'
-  | 'not serving';
+export type { ServerRole };
 
 export interface ServerSpan {
   readonly node: number;
@@ -84,12 +73,9 @@ export interface ServerSpan {
   readonly epoch: number;
 }
 
-export interface ServerMark {
+export interface ServerMark extends StepMark {
   readonly node: number;
   readonly time: number;
-  readonly text: string;
-  /** The server's log has a line for this step too. */
-  readonly isLogged: boolean;
 }
 
 export interface PayloadAnomaly {
@@ -139,6 +125,8 @@ export interface Payload {
   readonly end: number;
   readonly nodes: number;
   readonly nodeWord: NodeWord;
+  /** The system's name for the column `position`. Null if the run has no positions. */
+  readonly positionName: string | null;
   readonly texts: readonly string[];
   readonly operations: OperationColumns;
   readonly faults: readonly PayloadFault[];

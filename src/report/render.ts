@@ -20,6 +20,7 @@ import { Html, html, scriptJson } from './html.ts';
 import type { ReportInput } from './input.ts';
 import { commandBox, factChips, type Headline, headline, type Page, renderPage } from './page.ts';
 import { pageAssets } from './page-assets.ts';
+import { positionHeading } from './positions.ts';
 import {
   checkersSection,
   environmentSection,
@@ -240,10 +241,9 @@ ${failure === undefined ? '' : html`<li><b>✕ ${failure}</b></li>`}</ol></secti
       .map(({ value }) => value);
     return html`<section id="steps"><h2>The steps of ${plan.behaviour.title}</h2>${caption}
 <p class="quiet caption">An arrow is a message that the harness releases. After each step it compares the state of every server, and all
-held messages, with the model. 2.1 is the first zxid of epoch 2.</p>${stepTable(steps, plan.cluster.nodes)}</section>`;
+held messages, with the model. ${input.protocol?.stepLegend ?? ''}</p>${stepTable(steps, plan.cluster.nodes)}</section>`;
   }
-  // Only ZooKeeper's answers have one.
-  const hasZxid = history.some(({ zxid }) => zxid !== undefined);
+  const position = positionHeading(history, input.protocol);
   const canvas = html`<p class="unscripted">The timeline of ${counted(history.length, 'history entry', 'history entries')}
 is drawn with JavaScript. Everything below stands without it.</p>
 <p id="timeline-error" role="alert"></p>
@@ -257,22 +257,23 @@ is drawn with JavaScript. Everything below stands without it.</p>
 <kbd>f</kbd> fit · <kbd>/</kbd> search, <kbd>enter</kbd> next match · over the names the page scrolls</p>`;
   const list = html`<details class="script"><summary id="list-caption">Operations in the window</summary>
 <div class="scroll"><table><thead><tr><th>Invoked</th><th>Took</th><th>Client</th><th>Operation</th>
-<th>Outcome</th><th>Answer</th><th>Server</th>${hasZxid ? html`<th>zxid</th>` : ''}</tr></thead><tbody id="list-body"></tbody>
+<th>Outcome</th><th>Answer</th><th>Server</th>${position === undefined ? '' : html`<th>${position}</th>`}</tr></thead><tbody id="list-body"></tbody>
 </table></div></details>`;
   if (failure === undefined) {
-    return html`<section id="timeline">${toolbar(input, hasZxid)}${caption}${minimap}${canvas}${hint}${chosen}${messagesPart(input)}${nodesPart(input)}${list}${tip}</section>`;
+    return html`<section id="timeline">${toolbar(input)}${caption}${minimap}${canvas}${hint}${chosen}${messagesPart(input)}${nodesPart(input)}${list}${tip}</section>`;
   }
   return html`<section id="timeline" class="lead">${canvas}${chosen}
 ${nodesPart(input)}${messagesPart(input)}
 <details id="tools" class="script"><summary>Explore the timeline: zoom, search, other findings</summary>
-${toolbar(input, hasZxid, html`<button data-action="plots">Latency and rate of the window</button>`)}${minimap}${hint}${list}</details>
+${toolbar(input, html`<button data-action="plots">Latency and rate of the window</button>`)}${minimap}${hint}${list}</details>
 ${overviewPart}${tip}</section>`;
 }
 
-function toolbar({ result }: ReportInput, hasZxid: boolean, more = html``): Html {
+function toolbar({ result, history, protocol }: ReportInput, more = html``): Html {
   const hasAnomalies = result.checks.some(({ anomalies }) => anomalies.length > 0);
-  const example = hasZxid
-    ? 'path:/r/3 zxid:0x2 client:4 server:2 f:write err:ConnectionLoss outcome:info'
+  const hasPositions = protocol !== undefined && positionHeading(history, protocol) !== undefined;
+  const example = hasPositions
+    ? protocol.searchExample
     : 'key:x client:4 server:2 f:write err:timeout outcome:info';
   return html`<div class="toolbar"><h2>Timeline</h2>
 <span class="script"><button data-action="fit" title="f">Fit</button>

@@ -7,6 +7,7 @@ import type { HistoryEntry } from '../checker/history.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
 import { availability } from '../harness/facts/answered.ts';
 import { factsOf } from '../harness/facts/facts.ts';
+import type { ProtocolView } from '../harness/interfaces/protocol-view.ts';
 import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
 import { explanationOf } from '../harness/judge/failure-groups.ts';
 import { circumstancesOf } from '../harness/judge/finding-text.ts';
@@ -15,6 +16,7 @@ import { escapeText, Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';
 import { type ReportOperation, reportOperations, valueText } from './operations.ts';
 import { commandBox } from './page.ts';
+import { positionHeading, positionOf } from './positions.ts';
 import { anomalyTimes } from './times.ts';
 import { verdictBadge } from './verdict-badge.ts';
 
@@ -40,7 +42,7 @@ export function whySection(input: ReportInput): Html {
     const listed = check.anomalies
       .slice(0, ANOMALIES_LISTED_MAX)
       .map((anomaly, position) =>
-        anomalyCard(check, anomaly, number + position, byEntry, timeOf, word),
+        anomalyCard(check, anomaly, number + position, byEntry, timeOf, word, input.protocol),
       );
     number += check.anomalies.length;
     // Open one example of each of the first checkers. The others open with a click.
@@ -91,7 +93,9 @@ function anomalyCard(
   byEntry: ReadonlyMap<number, ReportOperation>,
   timeOf: (anomaly: Anomaly) => number,
   word: NodeWord,
+  protocol: ProtocolView | undefined,
 ): Html {
+  const position = positionOf(anomaly, protocol);
   const shown = new Set<ReportOperation>();
   for (const index of anomaly.entries) {
     const operation = byEntry.get(index);
@@ -101,7 +105,7 @@ function anomalyCard(
   const facts = [
     html`at <b>${formatTime(timeOf(anomaly))}</b>`,
     anomaly.path === undefined ? undefined : html`path <code>${anomaly.path}</code>`,
-    anomaly.zxid === undefined ? undefined : html`zxid <code>${anomaly.zxid}</code>`,
+    position === undefined ? undefined : html`${protocol?.position ?? ''} <code>${position}</code>`,
     anomaly.nodes === undefined || anomaly.nodes.length === 0
       ? undefined
       : html`${word} <b>${anomaly.nodes.join(', ')}</b>`,
@@ -113,23 +117,30 @@ function anomalyCard(
 <p class="message">${anomaly.message}</p>
 <p class="facts">${facts.map((fact) => html`<span>${fact}</span>`)}</p>
 ${anomaly.story === undefined ? '' : html`<pre class="story">${anomaly.story.join('\n')}</pre>`}
-${rows.length === 0 ? '' : operationTable(rows)}
+${rows.length === 0 ? '' : operationTable(rows, protocol)}
 ${shown.size > rows.length ? html`<p class="quiet">… and ${counted(shown.size - rows.length, 'more operation')}.</p>` : ''}
 </article>`;
 }
 
-function operationTable(operations: readonly ReportOperation[]): Html {
-  // Only ZooKeeper's answers have one.
-  const hasZxid = operations.some(({ completion }) => completion?.zxid !== undefined);
+function operationTable(
+  operations: readonly ReportOperation[],
+  protocol: ProtocolView | undefined,
+): Html {
+  const completions = operations.map(({ completion }) => completion);
+  const heading = positionHeading(completions, protocol);
+  const positionCell = ({ completion }: ReportOperation): Html | string =>
+    heading === undefined
+      ? ''
+      : html`<td><code>${positionOf(completion, protocol) ?? '—'}</code></td>`;
   return html`<div class="scroll"><table class="operations"><thead><tr><th class="number">Invoked</th>
 <th class="number">Took</th><th class="number">Client</th><th>Operation</th><th>Outcome</th>
-<th class="number">Server</th>${hasZxid ? html`<th>zxid</th>` : ''}<th class="number">Index</th></tr></thead>
-<tbody>${operations.map((operation) => operationRow(operation, hasZxid))}</tbody></table></div>`;
+<th class="number">Server</th>${heading === undefined ? '' : html`<th>${heading}</th>`}<th class="number">Index</th></tr></thead>
+<tbody>${operations.map((operation) => operationRow(operation, positionCell(operation)))}</tbody></table></div>`;
 }
 
 function operationRow(
   { invoke, completion, client, outcome }: ReportOperation,
-  hasZxid: boolean,
+  positionCell: Html | string,
 ): Html {
   const asked = valueText(invoke.value);
   const got = valueText(completion?.value);
@@ -141,7 +152,7 @@ ${asked === undefined ? '' : html`<code>${asked}</code>`}</td>
 <td><span class="outcome ${outcome}">${outcome}</span> ${completion?.error ?? ''}
 ${answer === undefined ? '' : html`<code>${answer}</code>`}</td>
 <td class="number">${completion?.node ?? '—'}</td>
-${hasZxid ? html`<td><code>${completion?.zxid ?? '—'}</code></td>` : ''}
+${positionCell}
 <td class="number"><a class="script" href="#op=${invoke.index}">${invoke.index}</a>
 <noscript>${invoke.index}</noscript></td></tr>`;
 }

@@ -5,42 +5,34 @@
  * Events carry the server's own clocks. If the harness recorded when it received an event, that time is used.
  * Otherwise the server's monotonic clock is shifted, so that the earliest event of the run is at its start.
  */
-import type { ProtocolEvent } from '../base/protocol-event.ts';
-import type { TimedEvent } from './input.ts';
+import type { ProtocolView } from '../harness/interfaces/protocol-view.ts';
+import type { ReportInput, TimedEvent } from './input.ts';
 import type { ServerMark, ServerRole, ServerSpan } from './payload.ts';
-
-/** An event of a ZooKeeper server; other systems have other acts, which get no mark here. */
-type PeerEvent = ProtocolEvent & { readonly time?: number };
 
 const NS_PER_MS = 1_000_000;
 const MARKS_PER_NODE_MAX = 4_000;
-const LOGGED_ACTS = new Set<ProtocolEvent['act']>([
-  'LeaderEstablished',
-  'LearnerActivated',
-  'RoleEnded',
-  'SessionExpired',
-]);
 
 export interface ServerTimeline {
   readonly spans: readonly ServerSpan[];
   readonly marks: readonly ServerMark[];
 }
 
+/** Without a `protocol` the events cannot be read, so the timeline is empty. */
 export function serverTimeline(
-  reported: ReadonlyMap<number, readonly TimedEvent[]>,
+  { events, protocol }: Pick<ReportInput, 'events' | 'protocol'>,
   end: number,
 ): ServerTimeline {
-  const events = reported as ReadonlyMap<number, readonly PeerEvent[]>;
+  if (protocol === undefined) return { spans: [], marks: [] };
   const timeOf = timeReader(events);
   const spans: ServerSpan[] = [];
   const marks: ServerMark[] = [];
   for (const [node, lines] of [...events].sort(([a], [b]) => a - b)) {
-    spans.push(...spansOf(node, lines, timeOf, end));
+    spans.push(...spansOf(node, lines, protocol, timeOf, end));
     let count = 0;
     for (const line of lines) {
-      const text = markText(line);
-      if (text === undefined || count++ >= MARKS_PER_NODE_MAX) continue;
-      marks.push({ node, time: timeOf(line), text, isLogged: LOGGED_ACTS.has(line.act) });
+      const mark = protocol.markOf(line);
+      if (mark === undefined || count++ >= MARKS_PER_NODE_MAX) continue;
+      marks.push({ node, time: timeOf(line), ...mark });
     }
   }
   return { spans, marks };
@@ -57,14 +49,10 @@ export function timeReader(
   return (event) => event.time ?? Math.max(0, (event.now - originMs) * NS_PER_MS);
 }
 
-function roleAfter({ act, post: { role } }: PeerEvent, before: ServerRole): ServerRole {
-  if (role === 'leading' && before !== 'leading' && act !== 'LeaderEstablished') return 'elected';
-  return role === 'stopped' ? 'down' : role;
-}
-
 function spansOf(
   node: number,
-  lines: readonly PeerEvent[],
+  lines: readonly TimedEvent[],
+  protocol: ProtocolView,
   timeOf: (event: TimedEvent) => number,
   end: number,
 ): ServerSpan[] {
@@ -89,40 +77,13 @@ function spansOf(
       incarnation = line.incarnation;
     }
     last = time;
-    const next = roleAfter(line, role);
-    if (next === role && (role === 'down' || line.post.currentEpoch === epoch)) continue;
+    const next = protocol.roleAfter(line, role);
+    const nextEpoch = protocol.epochAfter(line);
+    if (next === role && (role === 'down' || nextEpoch === epoch)) continue;
     close(time);
     role = next;
-    epoch = line.post.currentEpoch;
+    epoch = nextEpoch;
   }
   close(end);
   return spans;
-}
-
-type MarkTable = {
-  readonly [A in ProtocolEvent['act']]?: (
-    args: Extract<ProtocolEvent, { act: A }>['args'],
-  ) => string;
-};
-
-const markTable: MarkTable = {
-  Recovered: (args) => `recovered to ${args.lastZxid}, epoch ${args.currentEpoch}`,
-  Retained: (args) => `kept its memory, up to ${args.lastZxid}`,
-  ElectionStarted: (args) => `election round ${args.round} started`,
-  Elected: (args) => `elected server ${args.leader} with ${args.zxid}`,
-  EpochProposed: (args) => `epoch ${args.epoch} proposed`,
-  SyncChosen: (args) => `${args.mode} chosen for server ${args.learner} at ${args.learnerZxid}`,
-  SyncReceived: (args) => `${args.mode} received, to ${args.zxid}`,
-  Truncated: (args) => `log truncated to ${args.zxid}`,
-  SnapshotInstalled: (args) => `snapshot installed at ${args.zxid}`,
-  LeaderEstablished: (args) => `leader of epoch ${args.epoch}, quorum ${args.quorum.join(' ')}`,
-  LearnerActivated: (args) => `follows server ${args.leader} in epoch ${args.epoch}`,
-  SessionExpired: (args) => `session ${args.session} expired`,
-  SessionMoved: (args) => `session ${args.session} moved`,
-  RoleEnded: (args) => `stopped ${args.role}: ${args.reason}`,
-};
-
-function markText(event: ProtocolEvent): string | undefined {
-  const describe = markTable[event.act] as ((args: unknown) => string) | undefined;
-  return describe?.(event.args);
 }

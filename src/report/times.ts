@@ -1,8 +1,8 @@
 /** Positions on a report's time axis, in nanoseconds since the run began. */
 
-import { textField } from '../checker/report.ts';
 import type { Anomaly } from '../checker/verdict.ts';
 import type { ReportInput } from './input.ts';
+import { positionOf } from './positions.ts';
 import { timeReader } from './server-spans.ts';
 
 /** The time of the last event of a client, the nemesis, a server or a checker. */
@@ -26,24 +26,26 @@ export function endOfRun({ history, result, events }: ReportInput): number {
 
 /**
  * When an anomaly shows: its own time, else that of its last history entry, else the time at which a server
- * first reported its zxid. Anomalies that were found only in the servers' files are shown at the end of the
+ * first reported its position. Anomalies that were found only in the servers' files are shown at the end of the
  * run.
  */
 export function anomalyTimes(input: ReportInput): (anomaly: Anomaly) => number {
   const end = endOfRun(input);
   const times = new Map(input.history.map(({ index, time }) => [index, time] as const));
   const timeOf = timeReader(input.events);
-  const firstOfZxid = (zxid: string): number | undefined => {
+  const firstOf = (position: string): number | undefined => {
     const found = [...input.events.values()].flatMap((lines) => {
-      const first = lines.find(({ args }) => textField(args, 'zxid') === zxid);
+      const first = lines.find(({ args }) => positionOf(args, input.protocol) === position);
       return first === undefined ? [] : [timeOf(first)];
     });
     return found.length === 0 ? undefined : Math.min(...found);
   };
-  return ({ time, entries, zxid }) => {
+  return (anomaly) => {
+    const { time, entries } = anomaly;
     if (time !== undefined) return time;
     const ofEntries = entries.flatMap((index) => times.get(index) ?? []);
     if (ofEntries.length > 0) return Math.max(...ofEntries);
-    return (zxid === undefined ? undefined : firstOfZxid(zxid)) ?? end;
+    const position = positionOf(anomaly, input.protocol);
+    return (position === undefined ? undefined : firstOf(position)) ?? end;
   };
 }

@@ -1,10 +1,12 @@
 /** Behaviours of the models as plans, on server cores. */
+
 import { expect, test } from 'vitest';
 import { checkRunnable } from '../../src/harness/run/plan-mistakes.ts';
 import { formatPlan, parsePlan } from '../../src/harness/store/plan-file.ts';
 import { makeEngine } from '../../src/jobs/engine/engine.ts';
 import { renderReport } from '../../src/report/render.ts';
 import { lockstep } from '../../src/systems/zookeeper/lockstep/workload.ts';
+import { protocolView } from '../../src/systems/zookeeper/protocol-view.ts';
 import { lockstepWith, serverBugs } from '../support/schedule/bugs.ts';
 import { failuresOf, jobBehaviours, oneCommit, runOnCores, step } from '../support/schedule/run.ts';
 import { sized } from '../support/setup/size.ts';
@@ -52,7 +54,7 @@ test('a difference shrinks to a few steps, and the report marks the last', async
   expect(length).toBeLessThan(first.driven[0].followed);
   const { result, recording } = runOnCores(plan, wrong);
   expect(result.sentence).toContain(`Differs from the model: at step ${length}, `);
-  const page = renderReport({ plan, result, ...recording });
+  const page = renderReport({ plan, result, ...recording, protocol: protocolView });
   expect(page.match(/<tr class="differs"><td class="place">\d+/g)).toEqual([
     `<tr class="differs"><td class="place">${length}`,
   ]);

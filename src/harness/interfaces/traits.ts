@@ -1,6 +1,8 @@
-/** What judging, storing, replay and `check` ask a system about its runs. A plain system needs none of it. */
+/** What judging, storing, reports, replay and `check` ask a system about its runs. A plain system needs none of it. */
+
 import type { Plan } from '../plan/plan.ts';
 import type { Evidence, SessionRecord } from './evidence.ts';
+import type { ProtocolView } from './protocol-view.ts';
 import type { Claim, RunResult } from './result.ts';
 
 export interface SessionFormat {
@@ -16,6 +18,8 @@ export type SystemRecords = Pick<Evidence, 'events' | 'sessions'>;
 export interface SystemTraits {
   /** By the name of a checker of the system or of its workloads: the property that it tests. */
   readonly properties?: ReadonlyMap<string, string>;
+  /** How reports show the events of the nodes. */
+  readonly protocol?: ProtocolView;
   /** The lines of `sessions.ndjson`. Default: JSON. */
   readonly sessions?: SessionFormat;
   /** Converts the records of a stored run to their present format. It must leave present records as they are. */

@@ -63,8 +63,8 @@ export class RunDirectory {
 
   writeEvidence(evidence: Pick<Evidence, 'history' | 'events'>): void {
     this.write('history.ndjson', formatHistory(evidence.history));
-    for (const [sid, events] of evidence.events) {
-      this.write(`events/${sid}.ndjson`, lines(events));
+    for (const [node, events] of evidence.events) {
+      this.write(`events/${node}.ndjson`, lines(events));
     }
   }
 
@@ -112,8 +112,8 @@ export class RunDirectory {
   }
 
   /** `format`: of the system's events, to check their version. */
-  readEvents(sid: number, format?: StoredFormat): TimedEvent[] {
-    return this.#readLines(`events/${sid}.ndjson`, format);
+  readEvents(node: number, format?: StoredFormat): TimedEvent[] {
+    return this.#readLines(`events/${node}.ndjson`, format);
   }
 
   #readLines<T>(name: string, format?: StoredFormat): T[] {

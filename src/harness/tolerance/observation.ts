@@ -26,7 +26,7 @@ export interface GroupObservation {
   readonly refusedForMs: number;
   /** From the verified fault to its heal. */
   readonly watchedMs: number;
-  /** Answers `not serving`, by sid. */
+  /** Answers `not serving`, by node. */
   readonly refusals: Readonly<Record<number, number>>;
   /** The group acknowledged a write after the heal. */
   readonly isServedAgain: boolean;
@@ -79,7 +79,7 @@ function modesWithin(facts: Facts, { from, until }: Span): ReturnType<typeof fac
 export function refusedForMs(facts: Facts, members: readonly number[], span: Span): number {
   const notes = modesWithin(facts, span);
   const other = notes.findLastIndex(({ value }) =>
-    members.some((sid) => value[sid] !== 'not-serving'),
+    members.some((node) => value[node] !== 'not-serving'),
   );
   const [first, last] = [notes[other + 1], notes.at(-1)];
   return first === undefined || last === undefined ? 0 : toMs(last.time - first.time);
@@ -115,10 +115,10 @@ export function observeGroup(
   const refusedMs = refusedForMs(facts, members, span);
   const modes = modesWithin(facts, span).map(({ value }) => value);
   const refusals = Object.fromEntries(
-    members.map((sid) => [sid, modes.filter((one) => one[sid] === 'not-serving').length]),
+    members.map((node) => [node, modes.filter((one) => one[node] === 'not-serving').length]),
   );
-  const counts = members.map((sid) => `${sid} ${refusals[sid]}×`).join(', ');
-  const last = members.map((sid) => `${sid} ${modes.at(-1)?.[sid] ?? 'unreachable'}`).join(', ');
+  const counts = members.map((node) => `${node} ${refusals[node]}×`).join(', ');
+  const last = members.map((node) => `${node} ${modes.at(-1)?.[node] ?? 'unreachable'}`).join(', ');
   const evidence = {
     served: `a write was acknowledged and read back ${servedAfterMs} ms into the fault`,
     refused: `not serving for ${refusedMs} ms, answered by ${counts}`,

@@ -108,10 +108,10 @@ function observationsIn(evidence: PatternEvidence): Observation[] {
     const [leader = null] = nodes;
     const patienceMs = Number(params.patienceMs);
     const groups = pattern.groups.map((members) => {
-      const stalledMs = Math.max(...members.map((sid) => evidence.slowFlushesMs?.get(sid) ?? 0));
+      const stalledMs = Math.max(...members.map((node) => evidence.slowFlushesMs?.get(node) ?? 0));
       return {
         ...observeGroup(factsOf(evidence), members, { from, until }, patienceMs),
-        hadLeader: members.some((sid) => sid === leader),
+        hadLeader: members.some((node) => node === leader),
         ...(stalledMs >= patienceMs / 2 && { stalledMs }),
       };
     });

@@ -20,13 +20,13 @@ export interface Pattern {
 
 /** Every subset of victims that leaves at least one server. */
 export function crashPatterns(size: number): Pattern[] {
-  const sids = sidsOf(size);
+  const nodes = nodeIdsOf(size);
   return Array.from({ length: 2 ** size - 1 }, (_, subset) => {
-    const isCrashed = (sid: number): boolean => (subset & (1 << (sid - 1))) !== 0;
+    const isCrashed = (node: number): boolean => (subset & (1 << (node - 1))) !== 0;
     return {
       size,
-      crashed: sids.filter(isCrashed),
-      groups: [sids.filter((sid) => !isCrashed(sid))],
+      crashed: nodes.filter(isCrashed),
+      groups: [nodes.filter((node) => !isCrashed(node))],
     };
   });
 }
@@ -35,18 +35,18 @@ export function crashPatterns(size: number): Pattern[] {
 export function assignParts(pattern: Pattern, leader: number, prng: Prng): Pattern {
   if (pattern.leader === undefined) return pattern;
   const { size, crashed, groups, leader: leaderPart } = pattern;
-  const parts = sidsOf(size).filter((part) => part !== leaderPart);
-  const others = prng.shuffle(sidsOf(size).filter((sid) => sid !== leader));
-  const sidOf = new Map([[leaderPart, leader], ...parts.map((part, at) => [part, others[at]])] as [
+  const parts = nodeIdsOf(size).filter((part) => part !== leaderPart);
+  const others = prng.shuffle(nodeIdsOf(size).filter((node) => node !== leader));
+  const nodeOf = new Map([[leaderPart, leader], ...parts.map((part, at) => [part, others[at]])] as [
     number,
     number,
   ][]);
   const named = (servers: readonly number[]): number[] =>
-    servers.map((part) => sidOf.get(part) as number).sort((a, b) => a - b);
+    servers.map((part) => nodeOf.get(part) as number).sort((a, b) => a - b);
   return { size, crashed: named(crashed), groups: groups.map(named), leader };
 }
 
-export function sidsOf(size: number): number[] {
+export function nodeIdsOf(size: number): number[] {
   return Array.from({ length: size }, (_, index) => index + 1);
 }
 

@@ -12,7 +12,7 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Word } from './compare.ts';
 import { refusedForMs, writeAt } from './observation.ts';
-import { describePattern, type Pattern, sidsOf } from './pattern.ts';
+import { describePattern, nodeIdsOf, type Pattern } from './pattern.ts';
 
 type Run = Pick<Evidence, 'plan' | 'faults' | 'history'>;
 
@@ -22,7 +22,7 @@ const ANSWERS = 3;
 /** The pattern that a cut between named groups and a kill of named nodes create. */
 export function patternOf({ cluster: { nodes: size }, faults }: Plan): Pattern {
   const crashed = faults.flatMap(({ target }) => ('nodes' in target ? target.nodes : []));
-  const living = sidsOf(size).filter((sid) => !crashed.includes(sid));
+  const living = nodeIdsOf(size).filter((server) => !crashed.includes(server));
   const named = String(faults[0]?.params.groups ?? living.join(' '));
   const groups = named === '' ? [] : named.split('|').map((group) => group.split(' ').map(Number));
   return { size, crashed, groups };
@@ -70,7 +70,7 @@ function compare(findings: Findings, run: Run, span: Span, word: Word): void {
   const where = describePattern(pattern);
   const refusalMs = (ANSWERS - 1) * (run.plan.modesEveryMs ?? Infinity);
   findings.looked += 1 + pattern.groups.length;
-  for (const node of sidsOf(pattern.size).filter((sid) => !servers.includes(sid))) {
+  for (const node of nodeIdsOf(pattern.size).filter((server) => !servers.includes(server))) {
     const write = writeAt(facts, [node], span);
     if (write === undefined) continue;
     findings.add({
@@ -83,7 +83,7 @@ function compare(findings: Findings, run: Run, span: Span, word: Word): void {
   }
   for (const group of pattern.groups) {
     if (!servers.includes(group[0] as number)) {
-      const silent = group.filter((sid) => refusedForMs(facts, [sid], span) < refusalMs);
+      const silent = group.filter((server) => refusedForMs(facts, [server], span) < refusalMs);
       if (silent.length > 0)
         findings.leaveOpen(`${where}: ${silent.join(' ')} did not answer that it is not serving`);
     } else if (writeAt(facts, group, span) === undefined) {

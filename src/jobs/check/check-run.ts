@@ -32,7 +32,8 @@ export function checkRun(
   const checked = createDatedDirectory(realpathSync(directory.path), 'checks', Date.now());
   const { verdict, reasons, seed, planHash, traceHash } = result;
   const resultFile = checked.writeResult(result, 'check');
-  const report = writeRunReports(checked.path, reportInput(plan, result, recording));
+  const input = { ...reportInput(plan, result, recording), protocol: traits?.protocol };
+  const report = writeRunReports(checked.path, input);
   const summary: Summary = {
     ...{ verdict, sentence: result.sentence, reasons, seed, planHash, traceHash },
     counts: countsOf([result]),

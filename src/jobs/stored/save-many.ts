@@ -103,7 +103,7 @@ function saveMany(
     }),
   };
   writeRows(directory, rows);
-  saveJobResult(directory, 'job', stored);
+  saveJobResult(directory, 'job', stored, traits?.protocol);
   const exitCode =
     many.isInterrupted && many.isStoppedAtFailure !== true
       ? ExitCode.interrupted

@@ -124,7 +124,7 @@ export function saveFinished(
     ),
     environment: { ...describeEnvironment(), ...run.result.environment },
   };
-  saveRun(directory, run.plan, result, run.recording, evidence);
+  saveRun(directory, run.plan, result, run.recording, evidence, traits);
   return result;
 }
 

@@ -5,11 +5,13 @@ import { basename, dirname, join } from 'node:path';
 import { commandLine } from '../../build/installation.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import type { Verdict } from '../../checker/verdict.ts';
+import type { ProtocolView } from '../../harness/interfaces/protocol-view.ts';
 import {
   RESULT_VERSION,
   type ResultKind,
   type RunResult,
 } from '../../harness/interfaces/result.ts';
+import type { SystemTraits } from '../../harness/interfaces/traits.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
 import { upgradeChecks } from '../../harness/store/migrations/result.ts';
@@ -35,28 +37,30 @@ export interface WrittenReport {
   readonly gap?: string | undefined;
 }
 
-/** By the name of a checker: what it tests. */
-type Properties = ReadonlyMap<string, string>;
+/** What the reports need from the system, because it is not in the stored files. */
+type Known = Pick<SystemTraits, 'properties' | 'protocol'>;
 
 /** Stores the result of many runs, and writes its reports. The other files that the reports read must be stored already. */
 export function saveJobResult(
   directory: RunDirectory,
   kind: Exclude<ResultKind, 'run' | 'check'>,
   result: object,
+  protocol?: ProtocolView,
 ): void {
   const stored = { v: RESULT_VERSION, kind, umpireVersion: umpireVersion(), ...result };
   directory.write('result.json', `${toJson(stored, 1)}\n`);
-  writeStoredReports(directory);
+  writeStoredReports(directory, protocol === undefined ? {} : { protocol });
 }
 
 /** Writes the reports of the `result.json` in this directory, whichever command has stored it. */
-function writeStoredReports(directory: RunDirectory, known?: Properties): WrittenReport {
+function writeStoredReports(directory: RunDirectory, known: Known): WrittenReport {
+  const { properties, protocol } = known;
   const { path } = directory;
   const result = directory.readResult();
   const { kind, verdict } = result;
   const completed = <Part extends { readonly result: RunResult }>(part: Part): Part => ({
     ...part,
-    result: upgradeChecks(part.result, known),
+    result: upgradeChecks(part.result, properties),
   });
   switch (kind) {
     case 'run':
@@ -64,14 +68,14 @@ function writeStoredReports(directory: RunDirectory, known?: Properties): Writte
       // `check` stores its result in `RUN/checks/TIME`.
       const run = kind === 'check' ? new RunDirectory(join(path, '../..')) : directory;
       const input = withPresentPaths(run, readReportInput(run, directory));
-      return { verdict, report: writeRunReports(path, completed(input)) };
+      return { verdict, report: writeRunReports(path, completed({ ...input, protocol })) };
     }
     case 'job': {
       const { input, gap } = readJob(directory, result);
       // The first reports of such a job show more than these can.
       if (gap !== undefined) for (const name of REPORT_FILES) keepEarlier(directory.file(name));
       const rows = input.rows.map(completed);
-      const focus = input.focus && completed(input.focus);
+      const focus = input.focus && completed({ ...input.focus, protocol });
       const report = writePortfolioReports(path, { ...input, rows, ...(focus && { focus }) });
       return { verdict, gap, report };
     }
@@ -94,7 +98,7 @@ const ofNodes = new Set(['events', 'servers', 'nodes']);
  * Writes the reports of all results in and below a directory. Returns those that are not part of another one: one for a run or
  * a job, and several for `zoo run` or a whole store.
  */
-export function writeAllReports(given: string, known?: Properties): WrittenReport[] {
+export function writeAllReports(given: string, known: Known = {}): WrittenReport[] {
   const path = followLatest(given);
   const stats = statSync(path, { throwIfNoEntry: false });
   const isOfRun = ['plan.json', 'result.json', ...REPORT_FILES].includes(basename(path));
@@ -110,7 +114,7 @@ export function writeAllReports(given: string, known?: Properties): WrittenRepor
 }
 
 /** Links are not followed, so that `latest` does not count twice. */
-function writeBelow(path: string, known: Properties | undefined): WrittenReport[] {
+function writeBelow(path: string, known: Known): WrittenReport[] {
   const hasResult = existsSync(join(path, 'result.json'));
   const own = hasResult ? writeStoredReports(new RunDirectory(path), known) : undefined;
   const isRun = existsSync(join(path, 'plan.json'));

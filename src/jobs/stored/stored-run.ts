@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatCount } from '../../base/counted.ts';
-import { PROTOCOL_EVENT_VERSION } from '../../base/protocol-event.ts';
+import { TRACED_EVENT_VERSION } from '../../base/server-core.ts';
 import { commandLine } from '../../build/installation.ts';
 import type { TimedEvent } from '../../harness/interfaces/evidence.ts';
 import { RESULT_FORMAT, type RunResult } from '../../harness/interfaces/result.ts';
@@ -37,7 +37,7 @@ import { type ReportInput, writeRunReports } from '../../report/index.ts';
 const RECORDING: StoredFormat = { name: 'a recording', version: 3 };
 /** Version 3 differs only by its archive. A run without one is stored as version 2. */
 const PLAIN_VERSION = 2;
-const EVENTS: StoredFormat = { name: 'a list of events', version: PROTOCOL_EVENT_VERSION };
+const EVENTS: StoredFormat = { name: 'a list of events', version: TRACED_EVENT_VERSION };
 
 const AS_JSON: SessionFormat = {
   format: (record) => JSON.stringify(record),
@@ -88,8 +88,8 @@ export function evidenceOf(
   run.writeEvidence(recording);
   run.writeSessions((recording.sessions ?? []).map((one) => sessions.format(one)));
   if (recording.wires !== undefined) run.writeTap(recording.wires.events);
-  for (const [sid, files] of recording.files) {
-    for (const [name, bytes] of files) run.write(`servers/${sid}/${name}`, bytes);
+  for (const [node, files] of recording.files) {
+    for (const [name, bytes] of files) run.write(`servers/${node}/${name}`, bytes);
   }
   for (const [name, log] of recording.serviceLogs ?? []) run.write(`services/${name}.log`, log);
   return run.files;
@@ -102,6 +102,7 @@ export function saveRun(
   result: RunResult,
   recording: Recording,
   evidence: RunFiles,
+  { protocol }: SystemTraits = {},
 ): string {
   directory.writePlan(plan, result.umpireVersion);
   for (const [name, bytes] of evidence) directory.write(name, bytes);
@@ -125,7 +126,7 @@ export function saveRun(
   };
   directory.write('recording.json', `${toJson(stored, 1)}\n`);
   directory.writeResult(result);
-  return writeRunReports(directory.path, readReportInput(directory));
+  return writeRunReports(directory.path, { ...readReportInput(directory), protocol });
 }
 
 /** A verdict names these files. Simulated nodes and services have written none, and neither has a real node that printed nothing. */
@@ -219,7 +220,7 @@ export function loadRun(path: string): StoredRun {
   const recording: Recording = {
     ...readShown(directory, plan, result, metadata),
     ...(wires === undefined ? {} : { wires: { ...wires, events: directory.readTap() } }),
-    files: bySid(filesBelow(directory.path, 'servers')),
+    files: byNode(filesBelow(directory.path, 'servers')),
   };
   return { directory, plan, result, recording };
 }
@@ -294,12 +295,12 @@ export function readMetadata(directory: RunDirectory): RecordingMetadata {
 }
 
 /** Splits paths such as `2/version-2/log.1` at their first folder. */
-function bySid(files: RunFiles): Map<number, Map<string, Uint8Array>> {
+function byNode(files: RunFiles): Map<number, Map<string, Uint8Array>> {
   const servers = new Map<number, Map<string, Uint8Array>>();
   for (const [path, bytes] of files) {
-    const [, sid, name] = /^(\d+)\/(.+)$/s.exec(path) ?? [];
+    const [, node, name] = /^(\d+)\/(.+)$/s.exec(path) ?? [];
     if (name === undefined) continue;
-    servers.set(Number(sid), (servers.get(Number(sid)) ?? new Map()).set(name, bytes));
+    servers.set(Number(node), (servers.get(Number(node)) ?? new Map()).set(name, bytes));
   }
   return new Map([...servers].sort(([one], [other]) => one - other));
 }

@@ -9,7 +9,7 @@ import {
   type ToleranceJudgement,
 } from '../../harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../harness/tolerance/observation.ts';
-import { type Pattern, sidsOf } from '../../harness/tolerance/pattern.ts';
+import { nodeIdsOf, type Pattern } from '../../harness/tolerance/pattern.ts';
 import { observationsOf } from '../../harness/tolerance/pattern-fault.ts';
 import type { SimulationRun } from '../../jobs/engine/engine.ts';
 import { Meter, weightIn } from '../../jobs/engine/meter.ts';
@@ -88,7 +88,7 @@ export async function observeTolerance(
   context: RunContext,
 ): Promise<ObservedTolerance> {
   const lists = request.worlds.map((world) => {
-    const { sizes = world === 'container' ? CONTAINER_SIZES : sidsOf(LARGEST_SIZE) } = request;
+    const { sizes = world === 'container' ? CONTAINER_SIZES : nodeIdsOf(LARGEST_SIZE) } = request;
     const ensembles = sizes.flatMap((size) => ensemblesFor(tolerancePatterns(world, size), world));
     return { world, ensembles };
   });

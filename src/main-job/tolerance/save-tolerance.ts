@@ -7,7 +7,7 @@ import { createRunDirectory, type RunDirectory } from '../../harness/store/store
 import type { WorldObservations } from '../../harness/tolerance/compare.ts';
 import type { ToleranceTable } from '../../harness/tolerance/judge-tolerance.ts';
 import type { Outcome } from '../../harness/tolerance/observation.ts';
-import { sidsOf } from '../../harness/tolerance/pattern.ts';
+import { nodeIdsOf } from '../../harness/tolerance/pattern.ts';
 import type { JobCommands } from '../../jobs/stored/portfolio-summary.ts';
 import { saveFailures } from '../../jobs/stored/save-failures.ts';
 import { summarizeMany } from '../../jobs/stored/save-many.ts';
@@ -26,7 +26,7 @@ export async function runTolerance(
   { command, argumentsFor }: JobCommands,
   context: JobContext,
 ): Promise<{ readonly summary: Summary; readonly tables: readonly ToleranceTable[] }> {
-  const { seed, zoo, sizes = sidsOf(LARGEST_SIZE) } = request;
+  const { seed, zoo, sizes = nodeIdsOf(LARGEST_SIZE) } = request;
   const startedMs = Date.now();
   const directory = createRunDirectory(context.out, 'tolerance', startedMs);
   const triage = new Triage(argumentsFor, context);

@@ -23,7 +23,7 @@ export const textColumns = [
   'value',
   'result',
   'error',
-  'zxid',
+  'position',
   'session',
   'op',
 ] as const;

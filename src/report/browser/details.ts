@@ -25,7 +25,7 @@ export function operationFacts(payload: Payload, operations: Operations, row: nu
     ['took', isPending ? 'never completed' : formatDuration(end - start)],
     ['client', clientText(payload, operations, row)],
     [payload.nodeWord, node === 0 ? '' : String(node)],
-    ['zxid', read('zxid')],
+    [payload.positionName ?? '', read('position')],
     ['session', read('session')],
     ['plan', read('op')],
     [
@@ -155,7 +155,7 @@ function listRow(payload: Payload, operations: Operations, row: number): HTMLEle
     [[outcome, read('error')].filter(Boolean).join(' '), `outcome-cell ${outcome}`],
     [read('result'), 'mono'],
     [node === 0 ? '—' : String(node), 'number'],
-    [read('zxid'), 'mono'],
+    [read('position'), 'mono'],
   ];
   for (const [text, style] of cells) {
     const cell = document.createElement('td');

@@ -1,5 +1,5 @@
 /**
- * `path:/r/3 zxid:0x2 client:4 server:2 f:write err:ConnectionLoss outcome:info word`: every term must match.
+ * `path:/r/3 client:4 server:2 f:write err:ConnectionLoss outcome:info word`: every term must match.
  * Text terms are looked up once in the dictionary. So a query costs one pass over small integers, for runs of
  * every size.
  */
@@ -13,7 +13,6 @@ const textFields: Readonly<Record<string, readonly TextColumn[]>> = {
   path: ['key', 'value', 'result'],
   key: ['key'],
   value: ['value', 'result'],
-  zxid: ['zxid'],
   session: ['session'],
   err: ['error'],
   error: ['error'],
@@ -51,7 +50,8 @@ function testOf(term: string, payload: Payload, operations: Operations): Test | 
   const colon = term.indexOf(':');
   const field = colon > 0 ? term.slice(0, colon).toLowerCase() : '';
   const wanted = term.slice(colon + 1).toLowerCase();
-  const isField = field in textFields || numberFields.has(field) || outcomeFields.has(field);
+  const columns = field === payload.positionName ? (['position'] as const) : textFields[field];
+  const isField = columns !== undefined || numberFields.has(field) || outcomeFields.has(field);
   if (!isField) return textTest(term.toLowerCase(), textColumns, payload, operations);
   if (wanted === '') return () => true;
   if (outcomeFields.has(field)) {
@@ -65,7 +65,7 @@ function testOf(term: string, payload: Payload, operations: Operations): Test | 
     if (!Number.isInteger(number)) return `“${wanted}” is not a number; write ${field}:4.`;
     return (row) => operations[column][row] === number;
   }
-  return textTest(wanted, textFields[field] ?? textColumns, payload, operations);
+  return textTest(wanted, columns ?? textColumns, payload, operations);
 }
 
 const outcomeFields = new Set(['outcome', 'type']);

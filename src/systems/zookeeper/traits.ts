@@ -7,9 +7,11 @@ import { formatRecord, parseJournal } from './contract/journal/journal-format.ts
 import { upgradeRecords } from './migrations/causes.ts';
 import { isProduction } from './nodes/cluster.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
+import { protocolView } from './protocol-view.ts';
 
 export const traits: SystemTraits = {
   ...zookeeperNodes.traits,
+  protocol: protocolView,
   sessions: { format: (record) => formatRecord(record as JournalRecord), parse: parseJournal },
   upgrade: upgradeRecords,
   claims(results) {

@@ -79,7 +79,7 @@ describe('payload', () => {
 describe('server timeline', () => {
   it('shows the role, the epoch and the time between two incarnations', () => {
     const input = sampleRun({ operations: 500 });
-    const { spans, marks } = serverTimeline(input.events, 30_000_000_000);
+    const { spans, marks } = serverTimeline(input, 30_000_000_000);
     const leading = spans.filter(({ role, from, to }) => role === 'leading' && to - from > 1e8);
     expect(leading.map(({ node, epoch }) => [node, epoch])).toEqual([
       [1, 1],

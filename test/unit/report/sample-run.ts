@@ -1,4 +1,5 @@
 /** A made-up run of any size for tests of the report: three servers, two faults, one lost write. */
+
 import { prngStream } from '../../../src/base/prng.ts';
 import type { ProtocolActs, ProtocolEvent, RoleName } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
@@ -6,6 +7,7 @@ import type { FaultRecord, RunResult, Verdict } from '../../../src/harness/inter
 import { propertyOf } from '../../../src/harness/judge/failure-groups.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type { PortfolioReportInput, ReportInput, TimedEvent } from '../../../src/report/input.ts';
+import { protocolView } from '../../../src/systems/zookeeper/protocol-view.ts';
 
 const MS = 1_000_000;
 
@@ -26,6 +28,7 @@ export function sampleRun(options: SampleOptions): ReportInput {
     plan: samplePlan(clients),
     history,
     events: sampleEvents(endMs, faults),
+    protocol: protocolView,
   };
 }
 

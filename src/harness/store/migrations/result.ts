@@ -1,5 +1,6 @@
 /** Upgrades `result.json`, of a run or of any other command. Its shape may not have been checked yet. */
 
+import { property } from '../../../base/properties.ts';
 import { withProperties } from '../../../checker/properties.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { inClauses } from '../../../checker/wording.ts';
@@ -27,7 +28,12 @@ export function upgradeTexts(stored: RunResult): RunResult {
   const upgradeAnomaly = (anomaly: unknown): unknown => {
     if (!isObject(anomaly) || typeof anomaly.message !== 'string') return anomaly;
     const message = withoutLabel(anomaly.message);
-    return { ...clausesBefore(detail, message), ...exampleIn(message), ...anomaly, message };
+    const added = {
+      ...clausesBefore(detail, message),
+      ...exampleIn(message),
+      ...propertyOf(anomaly.kind),
+    };
+    return { ...added, ...anomaly, message };
   };
   return mapList(result, 'checks', (check) => mapList(check, 'anomalies', upgradeAnomaly));
 }
@@ -70,6 +76,11 @@ function exampleIn(message: string): Partial<Anomaly> {
   if (match === null) return {};
   const [, where, example = ''] = match;
   return { example: where === undefined ? example : `${where}, ${example}` };
+}
+
+/** Before 0.5.0 the general table of properties had this kind, so its anomalies did not name their property. */
+function propertyOf(kind: unknown): Partial<Anomaly> {
+  return kind === 'zxid-used-twice' ? { property: property('Acknowledged write lost') } : {};
 }
 
 /** Returns the value unchanged if it has no such list. */

@@ -6,6 +6,7 @@
  * nodes.
  */
 
+import { property } from '../../../base/properties.ts';
 import type { Findings } from '../../../checker/report.ts';
 import { inClauses } from '../../../checker/wording.ts';
 import { aclOf, isDecidable } from './acl.ts';
@@ -466,6 +467,7 @@ function reportUsedTwice(findings: Findings, before: Txn, txn: Txn): void {
   findings.add({
     ...(txn.call === undefined ? { entries: [] } : factsOf(txn.call)),
     kind: 'zxid-used-twice',
+    property: property('Acknowledged write lost'),
     ...inClauses(`zxid ${hex(txn.zxid)} is two transactions`, `: ${text(before)} and ${text(txn)}`),
   });
 }

@@ -10,7 +10,7 @@ import { formatTime, serversOf } from '../../../checker/report.ts';
 import { cutBetween } from '../../../harness/generate/script.ts';
 import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
 import type { ClusterSpec, PlanClient } from '../../../harness/plan/plan.ts';
-import { sidsOf } from '../../../harness/tolerance/pattern.ts';
+import { nodeIdsOf } from '../../../harness/tolerance/pattern.ts';
 import type { FinishedRun } from '../../../jobs/engine/run-context.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { type Draw, idOf, type JobScenario, seedOf } from './job-scenario.ts';
@@ -31,7 +31,7 @@ export function capScenario(draw: Draw, nodes: number): JobScenario {
   const steps = capBehaviour(nodes % 2 === 0 ? CONSISTENT : ONE_SIDED, prng);
   // The largest sid usually leads, so the smaller side begins with the leader.
   const larger = Math.ceil(nodes / 2);
-  const sides = { a: sidsOf(nodes).slice(0, larger), b: sidsOf(nodes).slice(larger) };
+  const sides = { a: nodeIdsOf(nodes).slice(0, larger), b: nodeIdsOf(nodes).slice(larger) };
   const requests = steps.flatMap((step, index) =>
     'at' in step ? [{ step, index, node: prng.pick(sides[step.at]) }] : [],
   );
