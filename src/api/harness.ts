@@ -36,9 +36,9 @@ export type {
   OpaqueSystem as System,
   OpaqueWorkload as Workload,
 } from '../harness/define/opaque.ts';
+export type { NodeStart } from '../harness/interfaces/nodes.ts';
 export type { RunResult } from '../harness/interfaces/result.ts';
 export type { ScriptStep } from '../harness/interfaces/script-step.ts';
-export type { NodeStart } from '../harness/interfaces/system-capabilities.ts';
 export type { UsedService } from '../harness/interfaces/used-service.ts';
 export { generatePlan, type PlanOptions, runSimulated } from '../harness/run/simulated-plans.ts';
 export {

@@ -8,7 +8,7 @@ import type { EvidenceWorld } from '../../spec/claims/index.ts';
 import { tolerance } from '../../workloads/tolerance/workload.ts';
 import { perform, type Task, until } from '../base/task.ts';
 import { generatePlan } from '../harness/generate/generator.ts';
-import type { MakeServer } from '../harness/interfaces/system-capabilities.ts';
+import type { MakeServer } from '../harness/interfaces/nodes.ts';
 import type { World } from '../harness/interfaces/world.ts';
 import { failureOf } from '../harness/interfaces/world-error.ts';
 import type { Plan } from '../harness/plan/plan.ts';
@@ -114,7 +114,10 @@ function simulatedZooKeeper({ simulatedMaxRequestBytes }: Experiment): typeof zo
   const limit = { maxRequestBytes: simulatedMaxRequestBytes };
   return {
     ...zookeeper,
-    client: (options, ...rest) => zookeeper.client({ ...options, ...limit }, ...rest),
+    client: {
+      ...zookeeper.client,
+      open: (options, ...rest) => zookeeper.client.open({ ...options, ...limit }, ...rest),
+    },
   };
 }
 

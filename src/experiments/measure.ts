@@ -1,6 +1,6 @@
 /** Runs a measurement: its script on an ensemble of each size, then an evaluation of all readings. */
 
-import type { MakeServer } from '../harness/interfaces/system-capabilities.ts';
+import type { MakeServer } from '../harness/interfaces/nodes.ts';
 import { SimulationWorld } from '../harness/world/simulation/simulation-world.ts';
 import { zookeeper } from '../systems/zookeeper/system.ts';
 import { type ExperimentEnding, experimentPlan, runExperiment } from './experiment.ts';

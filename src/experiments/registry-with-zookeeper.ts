@@ -1,15 +1,14 @@
 /** A cluster of two systems: a ZooKeeper ensemble, and servers of the registry that keep persistent instances in it. */
 
 import type { NodeAddress } from '../harness/interfaces/node-address.ts';
-import type { NodeProgram } from '../harness/interfaces/node-program.ts';
-import type { AnsweringSystem, System } from '../harness/interfaces/system.ts';
-import type { MakeServer } from '../harness/interfaces/system-capabilities.ts';
+import type { CoreNodes, MakeServer } from '../harness/interfaces/nodes.ts';
+import type { CoreSystem, System } from '../harness/interfaces/system.ts';
 import { bundleOnce } from '../harness/support/bundles.ts';
 import { RegistryServer } from '../registry/core/server.ts';
-import { registry, registryProcesses } from '../systems/registry/system.ts';
+import { registry, registryProgram } from '../systems/registry/system.ts';
 import { drawEnsemble } from '../systems/zookeeper/nodes/cluster.ts';
 import { makeUmpireServer } from '../systems/zookeeper/nodes/umpire.ts';
-import { umpireProcesses, zookeeper } from '../systems/zookeeper/system.ts';
+import { umpireProgram, zookeeper } from '../systems/zookeeper/system.ts';
 
 /** The nodes of the ensemble. All others are servers of the registry. */
 export const KEEPERS = [1, 2, 3];
@@ -19,10 +18,9 @@ const without = (all: readonly NodeAddress[], left: (node: NodeAddress) => boole
   all.filter((node) => !left(node));
 const keepersIn = (all: readonly NodeAddress[]) => all.filter(isKeeper);
 
-type Configure = NonNullable<typeof registry.configure>;
-const configure: Configure = (self, all, cluster) => {
-  if (isKeeper(self)) return zookeeper.configure?.(self, keepersIn(all), cluster);
-  const own = registry.configure?.(self, without(all, isKeeper), cluster);
+const configure: CoreNodes['configure'] = (self, all, cluster) => {
+  if (isKeeper(self)) return zookeeper.nodes.configure(self, keepersIn(all), cluster);
+  const own = registry.nodes.configure(self, without(all, isKeeper), cluster);
   const hosts = keepersIn(all).map(({ host, ports }) => ({
     host,
     port: ports.client,
@@ -36,21 +34,23 @@ const makeServer: MakeServer = (config: object) =>
 /** ZooKeeper reads the first four letters, and the registry the whole line. */
 const question = (word: string): string => `${word} / HTTP/1.0\r\n\r\n`;
 
-export const registryWithZooKeeper: AnsweringSystem = {
+export const registryWithZooKeeper: CoreSystem = {
   ...registry,
   name: 'registry-with-zookeeper',
   ports: { ...zookeeper.ports, peer: registry.ports.peer as number },
-  cluster: (nodes) => ({
-    ...drawEnsemble(KEEPERS.length),
-    ...registry.cluster(nodes),
-    tickTimeMs: 200,
-  }),
-  configure,
-  makeServer,
-  questions: {
-    alive: question(zookeeper.questions.alive),
-    mode: question(zookeeper.questions.mode),
-    modeOf: (answer) => (answer.startsWith('HTTP') ? registry : zookeeper).questions.modeOf(answer),
+  planner: {
+    cluster: (nodes) => ({
+      ...drawEnsemble(KEEPERS.length),
+      ...registry.planner.cluster(nodes),
+      tickTimeMs: 200,
+    }),
+  },
+  nodes: { ...registry.nodes, configure, makeServer },
+  roles: {
+    kind: 'text',
+    alive: question(zookeeper.roles.alive),
+    mode: question(zookeeper.roles.mode),
+    modeOf: (answer) => (answer.startsWith('HTTP') ? registry : zookeeper).roles.modeOf(answer),
   },
 };
 
@@ -60,16 +60,22 @@ export async function registryWithZooKeeperProcesses(): Promise<System> {
     bundleOnce({ name: 'registry', entryPoint: 'src/registry/main.ts' }),
     bundleOnce({ name: 'server', entryPoint: 'src/server/main.ts' }),
   ]);
-  const servers = registryProcesses(registryFile);
-  const keepers = umpireProcesses(zookeeperFile);
+  const servers = registryProgram(registryFile);
+  const keepers = umpireProgram(zookeeperFile);
   const { linkProbe: _, ...system } = registryWithZooKeeper;
   return {
     ...system,
-    program(self, all, cluster) {
-      if (isKeeper(self)) return keepers.program?.(self, keepersIn(all), cluster) as NodeProgram;
-      const own = servers.program?.(self, without(all, isKeeper), cluster) as NodeProgram;
-      const hosts = keepersIn(all).map(({ clientHost, ports }) => `${clientHost}:${ports.client}`);
-      return { ...own, command: [...own.command, '--zookeeper', hosts.join()] };
+    nodes: {
+      kind: 'program',
+      clock: registry.nodes.clock,
+      program(self, all, cluster) {
+        if (isKeeper(self)) return keepers(self, keepersIn(all), cluster);
+        const own = servers(self, without(all, isKeeper), cluster);
+        const hosts = keepersIn(all).map(
+          ({ clientHost, ports }) => `${clientHost}:${ports.client}`,
+        );
+        return { ...own, command: [...own.command, '--zookeeper', hosts.join()] };
+      },
     },
   };
 }

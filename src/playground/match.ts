@@ -109,10 +109,9 @@ export class Match {
           );
     this.lock = lock;
     const plan = planOf(options);
-    const system = { ...zookeeperNodes, causes: [], checkers: [], goals: [] };
     this.#world = new SimulationWorld({
       plan,
-      system,
+      system: zookeeperNodes,
       recorder: this.traffic,
       watch: { message: (event) => this.#written.sent(event) },
     });
@@ -122,7 +121,7 @@ export class Match {
       plan,
       world: this.#world,
       workload: {
-        system,
+        system: zookeeperNodes,
         operation: (op, { client }) => lock?.turn(client, op.id) ?? operation(op, client),
       },
       recorder: this.#recorder,

@@ -154,8 +154,11 @@ describe('a node', () => {
   /** ZooKeeper's clients are not used here. */
   const systemOf = (program: NodeProgram): System => ({
     ...zookeeper,
-    clockMissing: 'it reports no clock',
-    program: () => program,
+    nodes: {
+      kind: 'program',
+      clock: { kind: 'unreadable', why: 'it reports no clock' },
+      program: () => program,
+    },
   });
 
   async function withWorld(

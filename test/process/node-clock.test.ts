@@ -61,9 +61,12 @@ test('offset and rate outlast a restart, reach the data, and heal', async () => 
   const own = umpireProcesses(bundle.serverFile);
   const system: System = {
     ...own,
-    program(...args) {
-      const program = own.program?.(...args) ?? { command: [] };
-      return { ...program, environment: { ...program.environment, LD_PRELOAD: '' } };
+    nodes: {
+      ...own.nodes,
+      program(...args) {
+        const program = own.nodes.program(...args);
+        return { ...program, environment: { ...program.environment, LD_PRELOAD: '' } };
+      },
     },
   };
   const cluster = { ...rigCluster, nodes: 1 };

@@ -24,7 +24,7 @@ afterAll(() => rmSync(dirname(serverFile), { recursive: true, force: true }));
 
 function run(script: RegistryScript): Promise<void> {
   const system = registryProcesses(serverFile);
-  const world = new ProcessWorld({ system, cluster: registry.cluster(3), seed: '5eed' });
+  const world = new ProcessWorld({ system, cluster: registry.planner.cluster(3), seed: '5eed' });
   return new Promise((done, fail) => {
     runRegistries(world, script, (error) => (error === undefined ? done() : fail(error)));
   });

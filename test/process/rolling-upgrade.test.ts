@@ -1,4 +1,5 @@
 /** Three servers of a release are upgraded one by one under load, and all checkers judge the run. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,11 +10,10 @@ import { defineFault } from '../../src/harness/define/define-fault.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { RunResult } from '../../src/harness/interfaces/result.ts';
 import type { System } from '../../src/harness/interfaces/system.ts';
-import type { MakeNodeProgram } from '../../src/harness/interfaces/system-capabilities.ts';
 import { runPlan } from '../../src/harness/run/one-run.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { askText } from '../../src/harness/world/real/probes.ts';
-import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
+import { umpireProcesses, umpireProgram } from '../../src/systems/zookeeper/system.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
 import { decidedResult } from '../support/harness/decided.ts';
@@ -60,8 +60,11 @@ test.skipIf(!hasRelease)(
     const system: System = {
       ...umpireProcesses(oldFile),
       faults: [upgrade],
-      program: (self, all, cluster, start) =>
-        (umpireProcesses(start?.variant ?? oldFile).program as MakeNodeProgram)(self, all, cluster),
+      nodes: {
+        ...umpireProcesses(oldFile).nodes,
+        program: (self, all, cluster, start) =>
+          umpireProgram(start?.variant ?? oldFile)(self, all, cluster),
+      },
     };
     const script = [1, 2, 3].flatMap((target) => [
       { fault: 'upgrade', target },

@@ -1,6 +1,6 @@
 /** Servers that are wrong on purpose, as wrappers around the real one. */
 import type { Core, Effects } from '../../src/base/core.ts';
-import type { MakeServer } from '../../src/harness/interfaces/system-capabilities.ts';
+import type { MakeServer } from '../../src/harness/interfaces/nodes.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
 import type { ServerEffect, ServerEvent } from '../../src/server/core/context/seam.ts';
 import { Server } from '../../src/server/core/server.ts';

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../src/base/prng.ts';
 import { perform } from '../../src/base/task.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { MakeServer } from '../../src/harness/interfaces/system-capabilities.ts';
+import type { MakeServer } from '../../src/harness/interfaces/nodes.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { World } from '../../src/harness/interfaces/world.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';

@@ -17,7 +17,7 @@ import { bundleServer } from '../../src/build/bundle.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { usualFaults } from '../../src/harness/generate/phase-table.ts';
-import type { MakeServer } from '../../src/harness/interfaces/system-capabilities.ts';
+import type { MakeServer } from '../../src/harness/interfaces/nodes.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import type { Recording } from '../../src/harness/recording/recording.ts';

@@ -89,7 +89,7 @@ test.each([...new Set(features)].map((feature) => [feature.name, feature]))(
   (_, feature) => {
     const only = [...workloads.values()].map((workload) => ({
       ...workload,
-      system: { ...workload.system, features: [feature] },
+      system: { ...workload.system, planner: { ...workload.system.planner, features: [feature] } },
     }));
     const draw = (seed, at) => {
       const asked = { ...request, seed, hasRareSettings: sized(false, at % 4 === 0) };

@@ -11,7 +11,10 @@ import { workloads } from '../../workloads/index.ts';
 
 const counter = workloads.get('counter');
 // Without the tuning, so that a new threshold changes none of these runs.
-const workload = { ...counter, system: { ...counter.system, tune: undefined } };
+const workload = {
+  ...counter,
+  system: { ...counter.system, planner: { ...counter.system.planner, tune: undefined } },
+};
 const options = {
   seed: '5eed',
   workload,

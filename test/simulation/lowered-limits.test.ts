@@ -174,19 +174,27 @@ function findingsOf({ scenario, says, instead = {} }) {
   const given = workload.system;
   const system = {
     ...given,
-    configure: (self, all, planned) => ({
-      ...given.configure(self, all, planned),
-      used: given.configure(self, all, cluster),
-    }),
-    // `stepped` is the watch of the limits.
-    makeServer: (config) =>
-      Object.assign(given.makeServer(config.used), { stepped: given.makeServer(config).stepped }),
-    // The visits take the limits that they expect from this cluster.
-    client: (options, observed, planned) =>
-      given.client(options, observed, {
-        ...planned,
-        watchBatchCharacters: cluster.watchBatchCharacters,
+    nodes: {
+      ...given.nodes,
+      configure: (self, all, planned) => ({
+        ...given.nodes.configure(self, all, planned),
+        used: given.nodes.configure(self, all, cluster),
       }),
+      // `stepped` is the watch of the limits.
+      makeServer: (config) =>
+        Object.assign(given.nodes.makeServer(config.used), {
+          stepped: given.nodes.makeServer(config).stepped,
+        }),
+    },
+    client: {
+      ...given.client,
+      // The visits take the limits that they expect from this cluster.
+      open: (options, observed, planned) =>
+        given.client.open(options, observed, {
+          ...planned,
+          watchBatchCharacters: cluster.watchBatchCharacters,
+        }),
+    },
   };
   const { result } = runSimulated(plan, { ...workload, system }, { now: () => 0, commit: null });
   return [

@@ -5,6 +5,7 @@ import type { Checker } from '../../src/checker/checker.ts';
 import type { CheckVerdict } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Evidence } from '../../src/harness/interfaces/evidence.ts';
+import { observersExcept } from '../../src/harness/interfaces/observer.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { type MessageTrace, messagesUnderWay } from '../../src/harness/messages/message-trace.ts';
 import { makeEngine } from '../../src/jobs/engine/engine.ts';
@@ -71,7 +72,7 @@ test("ZooKeeper's messages have their names and fields", () => {
 });
 
 test('the messages of cores without a decoder have their sizes', () => {
-  const { decodeWire: _, ...system } = register.system;
+  const system = { ...register.system, observers: observersExcept(register.system, 'wires') };
   const { texts } = traceOfPartition({ ...register, system });
   expect([...texts]).toContainEqual(expect.stringMatching(/^\d+ B$/));
 });

@@ -1,7 +1,7 @@
 /** Runs with observers are judged by the quorums of the voters. */
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { MakeServer } from '../../src/harness/interfaces/system-capabilities.ts';
+import type { MakeServer } from '../../src/harness/interfaces/nodes.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts';
 import type { EnsembleSpec } from '../../src/systems/zookeeper/nodes/cluster.ts';

@@ -19,7 +19,13 @@ const rulePlan = planOf(aimedScenarios[0], draw);
 function run(plan: Plan, workload: Workload, wrong: Partial<ServerConfig> = {}) {
   const system: Workload['system'] = {
     ...workload.system,
-    configure: (...args) => ({ ...(workload.system.configure?.(...args) as object), ...wrong }),
+    nodes: {
+      ...workload.system.nodes,
+      configure: (...args) => ({
+        ...(workload.system.nodes.configure(...args) as object),
+        ...wrong,
+      }),
+    },
   };
   return runSimulated(plan, { ...workload, system }, { now: () => 0, commit: null }).result;
 }

@@ -4,7 +4,7 @@ import type { CommandAnswer } from '../../src/base/server-core.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { operatorOf } from '../../src/harness/interfaces/machines.ts';
-import type { Drill } from '../../src/harness/interfaces/system-capabilities.ts';
+import { type Drill, observersExcept } from '../../src/harness/interfaces/observer.ts';
 import type { Injection, World } from '../../src/harness/interfaces/world.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Program } from '../../src/program/program.ts';
@@ -36,7 +36,11 @@ function play(
     run: (world, done) => perform(prepared(world), done),
   });
   const counter = workloads.get('counter');
-  const workload = { ...counter, system: { ...counter.system, drill } };
+  const observers = [
+    ...observersExcept(counter.system, 'drill'),
+    { kind: 'drill', drillOf: drill },
+  ];
+  const workload = { ...counter, system: { ...counter.system, observers } };
   const drawn = generatePlan({
     seed: '5eed',
     workload,

@@ -1,5 +1,7 @@
 /** The main job's plans in which clients meet a server whose data is no longer valid. */
+
 import { expect, test } from 'vitest';
+import { observersExcept } from '../../src/harness/interfaces/observer.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
@@ -53,7 +55,11 @@ test('a session that outlives the restore fails the drill', () => {
       perform(bystanders.ready(), () => perform(bystanders.ended(), done));
     },
   });
+  const observers = [
+    ...observersExcept(counter.system, 'drill'),
+    { kind: 'drill', drillOf: drill },
+  ];
   expect(
-    run(plans[2] as Plan, { ...counter, system: { ...counter.system, drill } }).sentence,
+    run(plans[2] as Plan, { ...counter, system: { ...counter.system, observers } }).sentence,
   ).toContain('a client of server 1 kept its session through the restore');
 });

@@ -11,13 +11,14 @@ const scenario = steadyScenario({ seed: '1', nemesis: [] });
 const workload = engine.workloads.get('steady');
 
 /** Each busy client writes twice a second for 12 s. */
-function simulate(script, { knobs, client = workload.system.client } = {}) {
+function simulate(script, { knobs, open = workload.system.client.open } = {}) {
   const plan = planOf({ ...scenario, script, knobs: { ...scenario.knobs, ...knobs } }, draw);
   const write = { f: 'writes', value: { requests: 1, depth: 1 }, after: 500 };
   const clients = plan.clients.map(({ id, node, ops }) => {
     const length = ops.length === 0 ? 0 : 24;
     return { id, node, ops: Array.from({ length }, (_, at) => ({ ...write, id: `c${id}-${at}` })) };
   });
+  const client = { ...workload.system.client, open };
   const tested = { ...workload, system: { ...workload.system, client } };
   const { result } = runSimulated({ ...plan, clients }, tested, { now: () => 0, commit: null });
   return { result, kept: result.checks.find(({ checker }) => checker === 'kept-connections') };
@@ -66,14 +67,17 @@ test('an operation that times out while its server is slow is undecided', () => 
 });
 
 test('a client that gets no credit back stops sending, and that is a violation', () => {
-  const client = (options, observed, cluster) => {
-    const core = workload.system.client(options, observed, { ...cluster, highWaterBytes: 20_000 });
+  const open = (options, observed, cluster) => {
+    const core = workload.system.client.open(options, observed, {
+      ...cluster,
+      highWaterBytes: 20_000,
+    });
     const step = core.step.bind(core);
     return Object.assign(core, {
       step: (event, effects) => event.type === 'bytes-drained' || step(event, effects),
     });
   };
-  const { result } = simulate([], { client });
+  const { result } = simulate([], { open });
   expect([result.verdict, toldOf(result)]).toEqual([
     'violation',
     expect.stringContaining('it had stopped sending its requests'),

@@ -81,7 +81,7 @@ function strike(kind: string, node = 1, isInert = false) {
     plan,
     world,
     recorder: new HistoryRecorder(world, 0),
-    system: { faults: service.faults('zk') },
+    system: { nodes: { kind: 'program' }, observers: [], faults: service.faults('zk') },
     spawn: (task) => perform(task, () => {}),
   });
   nemesis.start();

@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { bundleServer, type SourcePatch } from '../../src/build/bundle.ts';
 import type { Anomaly } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { MakeServer } from '../../src/harness/interfaces/system-capabilities.ts';
+import type { MakeServer } from '../../src/harness/interfaces/nodes.ts';
 import type { Recording } from '../../src/harness/recording/recording.ts';
 import { interpret } from '../../src/harness/run/interpreter.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';

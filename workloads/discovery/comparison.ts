@@ -11,11 +11,13 @@ import { type DiscoveryNumbers, measureDiscovery } from '../../src/checker/disco
 import type { HistoryEntry } from '../../src/checker/history.ts';
 import { factsOf } from '../../src/harness/facts/facts.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { clusterFor } from '../../src/harness/interfaces/planner.ts';
 import type { RunResult } from '../../src/harness/interfaces/result.ts';
 import type { ScriptStep } from '../../src/harness/interfaces/script-step.ts';
 import type { WorldName } from '../../src/harness/interfaces/world.ts';
 import { faultKinds } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
+import { heartbeatMsOf } from '../../src/harness/plan/plan.ts';
 import { type DiscoveryWorkload, discoveryClients, type Life, type Schedule } from './workload.ts';
 
 export interface ComparisonRequest {
@@ -63,7 +65,7 @@ export function comparisonPlan(workload: DiscoveryWorkload, request: ComparisonR
         operationTimeoutMs: OPERATION_TIMEOUT_MS,
         ...(isSimulated && { sessionTimeoutMs: SESSION_TIMEOUT_MS }),
       },
-      final: { settleMs: 2 * workload.system.cluster(nodes).tickTimeMs },
+      final: { settleMs: 2 * heartbeatMsOf(clusterFor(workload.system, nodes)) },
       script: fault === 'none' ? [] : [stepOf(request)],
       operations: () => ({ clients: discoveryClients(params, scheduleOf(request)) }),
     },

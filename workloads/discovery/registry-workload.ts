@@ -8,7 +8,10 @@ import { discoveryOn, type ServiceRegistry } from './workload.ts';
 const SLACK_MS = 3000;
 
 /** Simulations are as short as those of other workloads, so that they need the short timings too. */
-const system: System = { ...registry, cluster: (nodes) => registry.cluster(nodes) };
+const system: System = {
+  ...registry,
+  planner: { cluster: (nodes) => registry.planner.cluster(nodes) },
+};
 
 const eurekaRegistry: ServiceRegistry = {
   title: "Eureka's rules",

@@ -178,7 +178,7 @@ function* lookUp({ system, lookUp: ask }: ServiceRegistry): Program<OperationRes
     const list = yield* ask(SERVICE);
     return { type: 'ok', value: [...list].sort() };
   } catch (thrown) {
-    const known = systemIn(system).errorOf(thrown);
+    const known = systemIn(system).client.errorOf(thrown);
     if (known === undefined) throw thrown;
     return { type: 'fail', error: known.code };
   }

@@ -1,6 +1,6 @@
 /** The kinds of visits, the clusters in which each can run, and the goals that prove that they ran. */
 
-import type { SystemGoal } from '../../src/harness/interfaces/system.ts';
+import type { SystemGoal } from '../../src/harness/interfaces/observer.ts';
 import type { ClusterSpec, Plan } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { identities, wrongLogins } from './identities.ts';

@@ -75,7 +75,7 @@ export const protocol: Workload = {
   name: 'protocol',
   title:
     'Clients that misbehave: wrong passwords, malformed requests, slow reading, silence, and too much at once',
-  system: { ...system, goals: [...system.goals, ...visitGoals] },
+  system: { ...system, observers: [...system.observers, { kind: 'checks', goals: visitGoals }] },
   share: 2,
   plan(params) {
     const names = Object.keys(visits).filter((name) => visits[name]?.isAlone !== true);

@@ -21,10 +21,14 @@ export const tolerance: Workload = {
   system: {
     ...zookeeperNodes,
     faults: [patternFault],
-    examine: (evidence, files) => ({ ...evidence, slowFlushesMs: slowFlushesMs(files) }),
-    causes: [paxos],
-    checkers: [],
-    goals: [],
+    observers: [
+      ...zookeeperNodes.observers,
+      {
+        kind: 'files',
+        examine: (evidence, files) => ({ ...evidence, slowFlushesMs: slowFlushesMs(files) }),
+        causes: [paxos],
+      },
+    ],
   },
   plan: ({ concurrency, timeLimitMs }) => ({
     clients: Array.from({ length: concurrency }, (_, id) => ({

@@ -5,7 +5,7 @@ import { ASSERTION_FILE } from '../../assertions/sink.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { NETWORK_ERRORS } from '../history/outcome.ts';
-import type { ClientSite } from '../interfaces/system-capabilities.ts';
+import type { ClientSite } from '../interfaces/client-driver.ts';
 import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
 import { lastWordOf } from '../output/last-words.ts';
 import { readJsonLines } from '../support/json-lines.ts';

@@ -38,11 +38,10 @@ function kindOf(key: string, service: ComposeService, fault: ServiceFault): Faul
 
 /** A fault of the system replaces one with the same name. */
 export function withComposeFaults(system: System, file: ComposeFile): System {
-  const { compose, faults: own = [] } = system;
+  const { nodes, faults: own = [] } = system;
+  const ofNodes = nodes.kind === 'compose' ? nodes.services : [];
   const kinds = Object.entries(file.services)
-    .filter(
-      ([key, one]) => !compose?.nodes.includes(key) && !isJob(file, key) && replicasOf(one) > 0,
-    )
+    .filter(([key, one]) => !ofNodes.includes(key) && !isJob(file, key) && replicasOf(one) > 0)
     .flatMap(([key, one]) => FAULTS.map((fault) => kindOf(key, one, fault)));
   const isFree = ({ name }: FaultKind): boolean => own.every((kind) => kind.name !== name);
   return { ...system, faults: [...own, ...kinds.filter(isFree)] };

@@ -6,12 +6,25 @@
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
 import { CANCELLED, PROGRAM_FAILED } from '../history/outcome.ts';
+import type {
+  ClassifyError,
+  ClientLibrary,
+  ClientSite,
+  KnownError,
+} from '../interfaces/client-driver.ts';
 import { type FaultKind, hasCondition } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
+import type {
+  MakeNodeProgram,
+  NodeClock,
+  NodeKind,
+  NodeStart,
+  Nodes,
+} from '../interfaces/nodes.ts';
 import type { GroupModes } from '../interfaces/primitives.ts';
-import type { KnownError, System } from '../interfaces/system.ts';
-import type { ClientSite, NodeKind, NodeStart } from '../interfaces/system-capabilities.ts';
+import type { AskedRoles } from '../interfaces/roles.ts';
+import type { System } from '../interfaces/system.ts';
 import type { UsedService } from '../interfaces/used-service.ts';
 import { singleLeader } from '../judge/single-leader.ts';
 import { HarnessError } from '../support/harness-error.ts';
@@ -32,7 +45,6 @@ import {
 } from './node-members.ts';
 import type { DefinedSystem } from './opaque.ts';
 import { PartlyDoneError } from './partly-done.ts';
-import { ProgramClient } from './program-client.ts';
 import { Refused } from './refused.ts';
 import {
   checkChoice,
@@ -282,13 +294,13 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
   return systemOf<Client, Port, Uses>(given);
 }
 
-function systemOf<Client, Port extends string, Uses>(given: object): System {
+function systemOf<Client, Port extends string, Uses>(given: object, module?: string): System {
   if (Reflect.get(given, 'module') !== undefined) {
-    const { module, definition: plain } = withoutModule(given);
-    return { ...systemOf(plain), module };
+    const plain = withoutModule(given);
+    return systemOf(plain.definition, plain.module);
   }
   const definition = given as AnyDefinition<Client, Port, Uses>;
-  const { role, isReady, bootstrap, clock, linkProbe, failoverMs, compose, client } = definition;
+  const { role, linkProbe, failoverMs, compose, client } = definition;
   const name = compose === undefined ? definition.name : (definition.name ?? 'compose');
   const ports = definition.ports ?? {};
   requireMembers(`the system ${name}`, definition, [
@@ -307,8 +319,7 @@ function systemOf<Client, Port extends string, Uses>(given: object): System {
     definition.simulatedModules ?? {},
     RULES.modules,
   );
-  const { disk } = definition;
-  checkChoice(`the system ${name}`, 'disk', disk ?? 'ordered', ['ordered', 'strict']);
+  checkChoice(`the system ${name}`, 'disk', definition.disk ?? 'ordered', ['ordered', 'strict']);
   const uses = definition.uses as System['uses'];
   if (definition.singleLeader === true)
     requireMembers(`the system ${name}, which has singleLeader,`, definition, ['role']);
@@ -319,6 +330,66 @@ function systemOf<Client, Port extends string, Uses>(given: object): System {
     requireMembers(`the system ${name}, whose fault ${aimed.name} targets a role,`, definition, [
       'role',
     ]);
+  return {
+    name,
+    ports,
+    faults: checkedFaults(name, [...ownFaults, ...faultsOfUsed(name, uses ?? {}, ownFaults)]),
+    ...(uses && { uses }),
+    ...kindsOf(definition),
+    nodes: definedNodes(name, definition, module),
+    client: definedClient(name, definition),
+    roles: definedRoles(definition),
+    ...(linkProbe && {
+      linkProbe: { port: linkProbe.port, bytes: new TextEncoder().encode(linkProbe.text) },
+    }),
+    observers: hasSingleLeader ? [{ kind: 'leaders', causes: [singleLeader] }] : [],
+  };
+}
+
+function nodeOf<Port extends string>({
+  node: id,
+  host,
+  ports,
+  dial,
+  call,
+}: NodeAddress): Node<Port> {
+  return { id, host, ports, dial, ...(call && moduleClient(call)) } as Node<Port>;
+}
+
+function nodesOf<Port extends string>(all: readonly NodeAddress[]): readonly Node<Port>[] {
+  return all.map(nodeOf<Port>);
+}
+
+function definedNodes<Client, Port extends string, Uses>(
+  name: string,
+  definition: AnyDefinition<Client, Port, Uses>,
+  module: string | undefined,
+): Nodes {
+  const { disk, simulatedModules } = definition;
+  const readClock = definition.clock?.bind(definition);
+  const clock: NodeClock =
+    readClock === undefined
+      ? { kind: 'unreadable', why: 'the system has no `clock` to verify it by' }
+      : { kind: 'asked', read: (address) => readClock(nodeOf(address)) };
+  const common = { clock, ...(disk && { disk }) };
+  const program: MakeNodeProgram = (self, all, _, start = { count: 1, variant: undefined }) => {
+    const made = definition.program(nodeOf(self), nodesOf(all), withAccess<Uses>(start, self));
+    refuseUnknownMembers(`the program of ${name}`, made, programMembers);
+    checkImageMembers(definition, made);
+    return made;
+  };
+  const image = imageOf(definition);
+  if (definition.compose !== undefined)
+    return { kind: 'compose', ...common, ...composeOf(name, definition) };
+  if (image !== undefined) return { kind: 'image', ...common, image, program };
+  if (module !== undefined) return { kind: 'module', ...common, module, program, simulatedModules };
+  return { kind: 'program', ...common, program, simulatedModules };
+}
+
+function definedClient<Client, Port extends string, Uses>(
+  name: string,
+  definition: AnyDefinition<Client, Port, Uses>,
+): ClientLibrary {
   let hasWarned = false;
   const isRefusal = (error: unknown): boolean => {
     const answer: unknown = definition.isRefusal?.(error);
@@ -330,29 +401,37 @@ function systemOf<Client, Port extends string, Uses>(given: object): System {
     }
     return answer === true;
   };
-  const nodeOf = ({ node: id, host, ports: numbers, dial, call }: NodeAddress): Node<Port> =>
-    ({ id, host, ports: numbers, dial, ...(call && moduleClient(call)) }) as Node<Port>;
-  const nodesOf = (all: readonly NodeAddress[]): readonly Node<Port>[] => all.map(nodeOf);
+  const classify: ClassifyError = (error) => errorOf(error, isRefusal);
+  const { client: command, close } = definition;
+  if (command !== undefined) {
+    return {
+      kind: 'command',
+      async open(address, all, site) {
+        const request = { node: nodeOf(address), nodes: nodesOf(all), uses: address.uses ?? {} };
+        return await ClientProcess.open(command, request, site as ClientSite);
+      },
+      close: (opened) => (opened as ClientProcess).close(),
+      errorOf: classify,
+    };
+  }
   return {
-    name,
-    ports,
-    ...(disk && { disk }),
-    simulatedModules: definition.simulatedModules,
-    cluster: (nodes) => ({ nodes, tickTimeMs: 100 }),
-    faults: checkedFaults(name, [...ownFaults, ...faultsOfUsed(name, uses ?? {}, ownFaults)]),
-    ...(uses === undefined ? {} : { uses }),
-    hasSingleLeader,
-    ...kindsOf(definition),
-    ...imageOf(definition),
-    ...(compose !== undefined && composeOf(name, definition)),
-    program(self, all, _, start = { count: 1, variant: undefined }) {
-      const program = definition.program(nodeOf(self), nodesOf(all), withAccess<Uses>(start, self));
-      refuseUnknownMembers(`the program of ${name}`, program, programMembers);
-      checkImageMembers(definition, program);
-      return program;
-    },
-    async questions(address, all) {
-      const node = nodeOf(address);
+    kind: 'library',
+    open: async (address, all) =>
+      await definition.open(nodeOf(address), nodesOf(all), { ...address.uses } as Uses),
+    ...(close && { close: (opened: unknown) => close.call(definition, opened as Client) }),
+    errorOf: classify,
+  };
+}
+
+function definedRoles<Client, Port extends string, Uses>(
+  definition: AnyDefinition<Client, Port, Uses>,
+): AskedRoles {
+  const { role, isReady, bootstrap, failoverMs } = definition;
+  return {
+    kind: role === undefined ? 'equal' : 'reported',
+    failoverMs,
+    async ask(address, all) {
+      const node = nodeOf<Port>(address);
       if (role === undefined) {
         await (address.call ? requireStarted(address.call) : acceptsConnections(address));
         return 'equal';
@@ -377,40 +456,6 @@ function systemOf<Client, Port extends string, Uses>(given: object): System {
       },
     }),
     ...(isReady === undefined ? {} : { isReady: (all) => isReady.call(definition, nodesOf(all)) }),
-    ...(clock === undefined
-      ? { clockMissing: 'the system has no `clock` to verify it by' }
-      : { clock: (address) => clock.call(definition, nodeOf(address)) }),
-    ...(linkProbe === undefined
-      ? {}
-      : { linkProbe: { port: linkProbe.port, bytes: new TextEncoder().encode(linkProbe.text) } }),
-    mayBeMisdescribed: true,
-    failover: { hasRoles: role !== undefined, timeMs: failoverMs },
-    library:
-      client !== undefined
-        ? {
-            isCommand: true,
-            async open(address, all, site) {
-              const request = {
-                node: nodeOf(address),
-                nodes: nodesOf(all),
-                uses: address.uses ?? {},
-              };
-              return (await ClientProcess.open(client, request, site as ClientSite)) as Client;
-            },
-            close: (opened) => (opened as ClientProcess).close(),
-          }
-        : {
-            open: async (address, all) =>
-              await definition.open(nodeOf(address), nodesOf(all), { ...address.uses } as Uses),
-            close: (opened) => definition.close?.(opened as Client),
-            isNeverClosed: definition.close === undefined,
-          },
-    client: (options) => new ProgramClient(options),
-    *close() {},
-    errorOf: (error) => errorOf(error, isRefusal),
-    causes: hasSingleLeader ? [singleLeader] : [],
-    checkers: [],
-    goals: [],
   };
 }
 

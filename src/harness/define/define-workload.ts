@@ -17,6 +17,7 @@ import type { ClientCall, Program } from '../../program/program.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
+import { reportsRoles } from '../interfaces/roles.ts';
 import type { ScriptStep } from '../interfaces/script-step.ts';
 import type { OperationResult, Workload, WorkloadParams } from '../interfaces/workload.ts';
 import { missedSuccessGoal } from '../judge/answers.ts';
@@ -237,7 +238,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
 ): Workload {
   const system = systemIn(defined);
   const definition = given as WorkloadDefinition<Client, Drawn, Final>;
-  const forwards = system.library?.isCommand === true || system.module !== undefined;
+  const forwards = system.client.kind === 'command' || system.nodes.kind === 'module';
   const { name, setup, check, final = [], pauseMs = DEFAULT_PAUSE_MS } = definition;
   requireMembers(`the workload ${name}`, definition, [
     'name',
@@ -250,7 +251,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1, 'never');
   const { failoverProgressMs, callLimitMs } = definition;
   checkMilliseconds(`the workload ${name}`, 'failoverProgressMs', failoverProgressMs, 1, 'never');
-  if (typeof failoverProgressMs === 'number' && system.failover?.hasRoles !== true) {
+  if (typeof failoverProgressMs === 'number' && !reportsRoles(system)) {
     throw new HarnessError(
       'definition-invalid',
       `the workload ${name} has \`failoverProgressMs\`, but nothing shows a failover of its system`,
@@ -284,7 +285,9 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   const expectsLosses =
     callLimitMs === undefined && (timeoutMs ?? DEFAULT_TIMEOUT_MS) < DEFAULT_TIMEOUT_MS;
   const mustEnd = (f: string): boolean =>
-    system.library?.isNeverClosed === true && !(mayHang?.includes(f) ?? expectsLosses);
+    system.client.kind === 'library' &&
+    system.client.close === undefined &&
+    !(mayHang?.includes(f) ?? expectsLosses);
   checkMilliseconds(`the workload ${name}`, 'timeoutMs', timeoutMs, 1);
   checkMilliseconds(`the workload ${name}`, 'catchUpMs', catchUpMs, 0);
   checkMilliseconds(`the workload ${name}`, 'settleMs', settleMs, 0);
@@ -303,7 +306,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       "Add final: [{ f: 'read' }], or leave `catchUpMs` out.",
     );
   }
-  const mayBeRead = (f: string): boolean => staysVoid(f, system.module !== undefined);
+  const mayBeRead = (f: string): boolean => staysVoid(f, system.nodes.kind === 'module');
   const checks = checksOf(name, check);
   const allowsLag = checks.some((one) => typeof one === 'function');
   const ofOutput = checks.filter(isOutputCheck);
@@ -366,7 +369,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         const call = (): unknown => run.call(operations, client, draft);
         try {
           return await (forwards && run !== forward
-            ? watchCalls(client as CommandClient, system.errorOf, call)
+            ? watchCalls(client as CommandClient, system.client.errorOf, call)
             : call());
         } catch (error) {
           if (isFailedAssertion(error)) context?.assertionFailed?.(thrownAssertion(error));

@@ -4,8 +4,8 @@ import { parse } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { MODULE_START } from '../interfaces/module-calls.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
+import type { NodeKind } from '../interfaces/nodes.ts';
 import type { System } from '../interfaces/system.ts';
-import type { NodeKind } from '../interfaces/system-capabilities.ts';
 import { HarnessError } from '../support/harness-error.ts';
 
 interface Definition {
@@ -42,9 +42,9 @@ function checkedKind(kind: NodeKind): NodeKind {
   throw new Error(`It returned ${JSON.stringify(kind)}.`);
 }
 
-export function imageOf({ name, image }: Definition): Pick<System, 'image'> {
-  if (image === undefined) return {};
-  if (typeof image === 'string' && /^\w[\w.:/@-]*$/.test(image)) return { image };
+export function imageOf({ name, image }: Definition): string | undefined {
+  if (image === undefined) return undefined;
+  if (typeof image === 'string' && /^\w[\w.:/@-]*$/.test(image)) return image;
   throw invalid(
     `\`image\` of the system ${name} is not the name of an image`,
     "Write, for example, image: 'redis:7'.",
@@ -94,11 +94,11 @@ function forbidBeside(
 export function composeOf(
   name: string,
   definition: { readonly compose?: unknown; readonly nodes?: unknown },
-): Pick<System, 'compose'> {
+): { readonly file: string; readonly services: readonly string[] } {
   const { compose: file, nodes } = definition;
   forbidBeside(name, definition, 'compose', ['program', 'image', 'uses']);
   if (typeof file === 'string' && isWords(nodes) && new Set(nodes).size === nodes.length)
-    return { compose: { file, nodes } };
+    return { file, services: nodes };
   throw invalid(
     `the system ${name} needs a path in \`compose\`, and names of different services in \`nodes\``,
     "Write, for example, compose: 'compose.yaml', nodes: ['n1', 'n2', 'n3'].",

@@ -2,7 +2,7 @@
  * An operation may call a module or a client program several times. If a later call is refused, the earlier ones may still have
  * taken effect, so the operation must not be recorded as one that did not happen.
  */
-import type { System } from '../interfaces/system.ts';
+import type { ClassifyError } from '../interfaces/client-driver.ts';
 import { isReading } from '../interfaces/workload.ts';
 import type { CommandClient } from './command-client.ts';
 
@@ -21,7 +21,7 @@ interface Calls {
 const watched = new WeakMap<CommandClient, Calls>();
 
 /** The client keeps its identity, because a test may store its own state in it. */
-function callsOf(client: CommandClient, errorOf: System['errorOf']): Calls {
+function callsOf(client: CommandClient, errorOf: ClassifyError): Calls {
   const known = watched.get(client);
   if (known !== undefined) return known;
   const calls: Calls = { writes: 0, refusals: new Set() };
@@ -46,7 +46,7 @@ function callsOf(client: CommandClient, errorOf: System['errorOf']): Calls {
 /** Rejects with a PartlyDoneError if the operation passes on the refusal of one call, and another of its calls may have written. */
 export async function watchCalls(
   client: CommandClient,
-  errorOf: System['errorOf'],
+  errorOf: ClassifyError,
   operation: () => unknown,
 ): Promise<unknown> {
   const calls = callsOf(client, errorOf);

@@ -13,7 +13,7 @@ import type {
   ProgramId,
   SessionView,
 } from '../../program/program.ts';
-import type { ClientCore } from '../interfaces/system.ts';
+import type { ClientCore } from '../interfaces/client-driver.ts';
 
 interface Waiting {
   readonly program: ProgramId;

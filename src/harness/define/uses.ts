@@ -2,7 +2,7 @@
 
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
-import type { NodeStart } from '../interfaces/system-capabilities.ts';
+import type { NodeStart } from '../interfaces/nodes.ts';
 import type { UsedService } from '../interfaces/used-service.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import { HarnessError } from '../support/harness-error.ts';

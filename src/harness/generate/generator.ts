@@ -6,9 +6,11 @@
  */
 
 import { type Prng, prngStream } from '../../base/prng.ts';
-import { isQuorum } from '../../base/quorum-rule.ts';
 import { conditionOf, type DrawContext, type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
 import { sparedNodes } from '../interfaces/node-kinds.ts';
+import { observerOf } from '../interfaces/observer.ts';
+import { clusterFor, type Triggers } from '../interfaces/planner.ts';
+import { askedRolesOf, reportsRoles } from '../interfaces/roles.ts';
 import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -24,6 +26,7 @@ import {
 import {
   type ClusterSpec,
   type FaultTarget,
+  heartbeatMsOf,
   PLAN_VERSION,
   type Plan,
   type PlanClient,
@@ -33,7 +36,6 @@ import {
   type RunningCluster,
   type SimulationKnobs,
 } from '../plan/plan.ts';
-import { quorumRuleOf } from '../plan/voters.ts';
 import { drawPhases } from './phases.ts';
 import { checkOperations, type PlannedScript, planScript } from './script.ts';
 import { sparingNodes } from './spare-nodes.ts';
@@ -63,7 +65,7 @@ export interface PlanOptions {
   readonly faultLengthMs?: number;
   /** Replaces the failover time that the system states. */
   readonly failoverMs?: number | 'never';
-  /** Simulated clusters draw the rare ones of their `System.settings` too. */
+  /** Simulated clusters draw the rare ones of their `Planner.settings` too. */
   readonly hasRareSettings?: boolean;
   /** Parameters of the cluster that replace the drawn ones. */
   readonly settings?: Partial<ClusterSpec> | undefined;
@@ -112,7 +114,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       timeLimitMs: lengthMs,
       intervalMs: scenario?.nemesisIntervalMs ?? options.nemesisIntervalMs,
       lengthMs: options.faultLengthMs ?? scenario?.faultLengthMs,
-      triggers: isSimulated ? system.triggers : loggedTriggers(options),
+      triggers: isSimulated ? system.planner?.triggers : loggedTriggers(options),
       draw: drawing,
       stream: own,
     });
@@ -123,9 +125,9 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       ? drawPhases({
           ...{ timeLimitMs, mix, draw: drawing, prng: stream('phases') },
           kinds: sparingNodes(kinds, system, nodes),
-          mayTalk: Object.keys(system.ports).length > 0 || system.module === undefined,
-          hasFollowers: nodes > 1 && system.failover?.hasRoles === true,
-          hasSpareServices: system.compose !== undefined,
+          mayTalk: Object.keys(system.ports).length > 0 || system.nodes.kind !== 'module',
+          hasFollowers: nodes > 1 && reportsRoles(system),
+          hasSpareServices: system.nodes.kind === 'compose',
         })
       : undefined;
   const faults =
@@ -134,7 +136,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   const progressMs = progressLimitOf(options);
   // One of two nodes is no majority, so a safe system may have to wait for the other.
   const failoverProgressMs =
-    system.failover?.hasRoles === true &&
+    reportsRoles(system) &&
     (workload.progress?.failoverMs ??
       (nodes - sparedNodes(system, nodes).length > 2 && progressMs));
   const waits = (phased?.phases.length ?? 0) + (progressMs === undefined ? 0 : 1);
@@ -178,14 +180,14 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     behaviour: scenario?.behaviour,
     search: scenario?.search,
     final: withoutUndefined<Plan['final']>({
-      settleMs: 2 * cluster.tickTimeMs,
+      settleMs: 2 * heartbeatMsOf(cluster),
       timeoutMs: Math.max(
         60_000,
         progressMs ?? 0,
         ...faults.flatMap(({ servingWithinMs }) => servingWithinMs ?? []),
       ),
       quietMs: workload.quietMs,
-      ...(knobPrng && system.needsMajority && drawEnd(params, cluster, stream('end'))),
+      ...(knobPrng && system.planner?.ending?.(cluster, params, stream('end'))),
       ...scenario?.final,
     }),
     modesEveryMs: scenario?.modesEveryMs,
@@ -199,7 +201,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     zoo: zoo?.length === 0 ? undefined : zoo,
   });
   const isTuned = scenario !== undefined && scenario.skipsTuning !== true;
-  return (isTuned ? system.tune?.(plan) : undefined) ?? plan;
+  return (isTuned ? system.planner?.tune?.(plan) : undefined) ?? plan;
 }
 
 function withoutUndefined<T>(members: Overrides<T>): T {
@@ -219,9 +221,9 @@ function drawCluster(
   const { system } = workload;
   const { observers = options.observers, settings } = scenario ?? {};
   return withoutUndefined<ClusterSpec>({
-    ...system.cluster(nodes, knobPrng),
-    ...(knobPrng && system.settings?.(prngStream(seed, 'settings'), hasRareSettings)),
-    ...(system.hasObservers && (observers ?? 0) > 0 && { observers }),
+    ...clusterFor(system, nodes, knobPrng),
+    ...(knobPrng && system.planner?.settings?.(prngStream(seed, 'settings'), hasRareSettings)),
+    ...(observers !== undefined && observers > 0 && system.planner?.nonVoters?.(observers)),
     ...options.settings,
     ...(typeof settings === 'function' ? settings(prng, nodes) : settings),
   });
@@ -249,13 +251,16 @@ function scriptOf(
   const steps = own ?? (isNemesisChosen === true ? undefined : workload.script);
   if (steps === undefined) return undefined;
   const { system } = workload;
-  const failoverMs = askedMs ?? system.failover?.timeMs;
+  const failoverMs = askedMs ?? askedRolesOf(system)?.failoverMs;
   const planned = planScript(steps, {
-    hasRoles: system.failover?.hasRoles !== false,
+    hasRoles: system.roles?.kind !== 'equal',
     seed,
     nodes,
     kinds: faultKindsOf(system),
-    acts: Object.values({ ...system.triggers, ...system.loggedSteps }).flat(),
+    acts: Object.values({
+      ...system.planner?.triggers,
+      ...observerOf(system, 'logs')?.steps,
+    }).flat(),
     sessionTimeoutMs: fixedKnobs(0).sessionTimeoutMs,
     servingWithinMs: Math.max(
       MIN_SERVING_LIMIT_MS,
@@ -269,7 +274,8 @@ function mayFailOver(
   { workload: { system }, nodes, failoverMs }: PlanOptions,
   faults: readonly PlanFault[],
 ): boolean {
-  const { hasRoles = false, timeMs } = system.failover ?? {};
+  const hasRoles = reportsRoles(system);
+  const timeMs = askedRolesOf(system)?.failoverMs;
   if (nodes < 2 || (failoverMs ?? timeMs) === 'never') return false;
   return faults.some(
     ({ kind, failover }) =>
@@ -282,14 +288,15 @@ function withFailovers(
   { nodes, timeLimitMs, nemesisIntervalMs, faultLengthMs, failoverMs, workload }: PlanOptions,
   prng: Prng,
 ): readonly PlanFault[] {
-  const { failover } = workload.system;
-  if (failover === undefined) return drawn;
+  const roles = askedRolesOf(workload.system);
+  if (roles === undefined) return drawn;
   const isGapSet = nemesisIntervalMs !== undefined;
   const isLengthSet = isGapSet || faultLengthMs !== undefined;
-  const timeMs = failoverMs ?? failover.timeMs;
+  const timeMs = failoverMs ?? roles.failoverMs;
+  const hasRoles = roles.kind === 'reported';
   return withLongFaults(
     drawn,
-    { ...failover, timeMs, nodes, timeLimitMs, isLengthSet, isGapSet, prng },
+    { hasRoles, timeMs, nodes, timeLimitMs, isLengthSet, isGapSet, prng },
     faultKindsOf(workload.system),
   );
 }
@@ -298,7 +305,8 @@ function mustFailOver(
   { workload: { system }, nodes, failoverMs }: PlanOptions,
   faults: readonly PlanFault[],
 ): boolean {
-  const { hasRoles = false, timeMs } = system.failover ?? {};
+  const hasRoles = reportsRoles(system);
+  const timeMs = askedRolesOf(system)?.failoverMs;
   if (!hasRoles || nodes < 2 || (failoverMs ?? timeMs) === 'never') return false;
   return faults.some(({ kind }) => canDepose(kind, nodes, faultKindsOf(system)));
 }
@@ -307,7 +315,7 @@ function mustFailOver(
 function progressLimitOf({ workload, failoverMs }: PlanOptions): number | undefined {
   const { progress, system, timeoutMs = 0 } = workload;
   if (progress === undefined) return undefined;
-  const timeMs = failoverMs ?? system.failover?.timeMs;
+  const timeMs = failoverMs ?? askedRolesOf(system)?.failoverMs;
   const recoveryMs = typeof timeMs === 'number' ? 2 * timeMs : 0;
   const callMs = Math.max(timeoutMs, progress.callMs ?? 0);
   return progress.withinMs ?? Math.max(MIN_SERVING_LIMIT_MS, recoveryMs, 3 * callMs);
@@ -319,32 +327,6 @@ function meanPauseMs({ workload, seed, concurrency, nodes }: PlanOptions): numbe
   const prng = (label: string): Prng => prngStream(seed, label);
   const { clients } = workload.plan({ concurrency, nodes, timeLimitMs, prng });
   return timeLimitMs / Math.min(...clients.map(({ ops }) => ops.length));
-}
-
-/**
- * The ways in which the end of a run differs, after all faults. One node may stay down if the others are a quorum, but not if the
- * members have changed: after a crash, servers may need those of before the change too.
- */
-function drawEnd(
-  { nodes, concurrency }: Pick<PlanOptions, 'nodes' | 'concurrency'>,
-  cluster: ClusterSpec,
-  prng: Prng,
-): Pick<Plan['final'], 'missing' | 'crashes'> {
-  const missing = prng.int(1, nodes);
-  const rule = quorumRuleOf(cluster);
-  const isSpare =
-    cluster.changesMembers === undefined &&
-    rule.voters.length >= 3 &&
-    isQuorum(
-      rule,
-      rule.voters.filter((node) => node !== missing),
-    );
-  const isMissing = prng.chance(500);
-  const hasCrashes = prng.chance(500);
-  return {
-    ...(isMissing && isSpare ? { missing } : {}),
-    ...(hasCrashes && concurrency >= 3 ? { crashes: 2 } : {}),
-  };
 }
 
 function calmed({ ops, ...client }: PlanClient, calm: number): PlanClient {
@@ -378,7 +360,7 @@ function drawKnobs(prng: Prng, cluster: ClusterSpec, timeLimitMs: number): PlanK
     lostPerMille: prng.pick([300, 600]),
   };
   return {
-    sessionTimeoutMs: cluster.tickTimeMs * prng.int(4, 12),
+    sessionTimeoutMs: heartbeatMsOf(cluster) * prng.int(4, 12),
     operationTimeoutMs: 5000,
     timeLimitMs,
     simulation,
@@ -419,7 +401,7 @@ interface FaultDraw {
   readonly intervalMs: number | undefined;
   readonly lengthMs: number | undefined;
   /** Absent where faults strike by time alone. */
-  readonly triggers: System['triggers'];
+  readonly triggers: Triggers | undefined;
   readonly draw: DrawContext;
   readonly stream: (label: string) => Prng;
 }
@@ -428,7 +410,7 @@ const FREQUENT_WITHIN_MS = 1000;
 const RARE_WITHIN_MS = 3000;
 
 function drawTrigger(
-  { frequent, rare }: NonNullable<System['triggers']>,
+  { frequent, rare }: Triggers,
   prng: Prng,
   shareMs: number,
 ): NonNullable<PlanFault['when']> | undefined {
@@ -443,8 +425,8 @@ function drawTrigger(
 const singles: ReadonlySet<string> = new Set(['leader', 'follower', 'any']);
 
 /** Where events come from logs, as those of foreign servers. */
-function loggedTriggers({ system, workload }: PlanOptions): System['triggers'] {
-  const { loggedSteps } = workload.system;
+function loggedTriggers({ system, workload }: PlanOptions): Triggers | undefined {
+  const loggedSteps = observerOf(workload.system, 'logs')?.steps;
   if (system === undefined || loggedSteps === undefined) return undefined;
   return { frequent: [], rare: [...new Set(Object.values(loggedSteps))] };
 }

@@ -6,7 +6,7 @@
 import type { HistoryEntry } from '../../checker/history.ts';
 import { field, textField } from '../../checker/report.ts';
 import type { ProgramOutcome } from '../../program/program.ts';
-import type { System } from '../interfaces/system.ts';
+import { type ClassifyError, unansweredErrorsOf } from '../interfaces/client-driver.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';
 
 /** The error of an operation whose program threw an unexpected error. */
@@ -46,7 +46,9 @@ export function answerMarks(
 ): Pick<HistoryEntry, 'isAnswered' | 'isIdle'> {
   if (type !== 'fail') return {};
   if (idleErrors?.includes(error) === true) return { isAnswered: false, isIdle: true };
-  return { isAnswered: !NO_ANSWER_ERRORS.has(error) && !system.unansweredErrors?.includes(error) };
+  return {
+    isAnswered: !NO_ANSWER_ERRORS.has(error) && !unansweredErrorsOf(system).includes(error),
+  };
 }
 
 /** A client library may wrap the error of its socket in one of its own. */
@@ -68,7 +70,7 @@ export function isRefusal({ type, error, isAnswered }: Ending): boolean {
 export function endingOf(
   outcome: ProgramOutcome,
   hasBegun: boolean,
-  errorOf: System['errorOf'],
+  errorOf: ClassifyError,
 ): Ending {
   if (outcome.ok) return endingOfResult(outcome.value as OperationResult);
   const { error } = outcome;

@@ -9,7 +9,7 @@ import type { FaultRecord } from './result.ts';
 
 /**
  * `time`: nanoseconds on the harness's clock at which the event was seen. `durable`: what a loss of power at this moment would
- * have left on the node's disk, where its system has looked (`System.readsDurableStates`).
+ * have left on the node's disk, if the system has an observer of `durable-states`.
  */
 export type TimedEvent = TracedEvent & { readonly time?: number; readonly durable?: unknown };
 

@@ -1,7 +1,7 @@
 /** Which nodes of a cluster take clients, and which take faults. */
 import { HarnessError } from '../support/harness-error.ts';
+import type { NodeKind } from './nodes.ts';
 import type { System } from './system.ts';
-import type { NodeKind } from './system-capabilities.ts';
 
 type Kinds = Pick<System, 'name' | 'kindOf'>;
 

@@ -109,7 +109,7 @@ export interface RunResult {
   readonly notJudged?: Readonly<Record<string, string>>;
   readonly faults: readonly FaultRecord[];
   readonly goals: readonly Goal[];
-  /** Counts that verdicts on many runs rest on; see `System.measure`. */
+  /** Counts that verdicts on many runs rest on; the observers of the system measure them. */
   readonly measures?: Readonly<Record<string, number>>;
   /** Present if a model drove the run. It has the form of the sums of a job. */
   readonly driven?: readonly Driven[];

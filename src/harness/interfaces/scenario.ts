@@ -46,7 +46,7 @@ export interface Scenario {
   readonly modesEveryMs?: number;
   /** A simulated plan draws no settings and no knobs. It has those of a plan for real servers. */
   readonly isSteady?: true;
-  /** The plan does not pass through `System.tune`. */
+  /** The plan does not pass through `Planner.tune`. */
   readonly skipsTuning?: true;
 
   /** Kinds of faults that are drawn beside those of the request. They have their lanes to themselves. */

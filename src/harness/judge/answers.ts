@@ -10,8 +10,12 @@ import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import { contains } from '../facts/spans.ts';
 import { CANCELLED, PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
+import { unansweredErrorsOf } from '../interfaces/client-driver.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { observerOf } from '../interfaces/observer.ts';
 import type { Goal } from '../interfaces/result.ts';
+import { askedRolesOf } from '../interfaces/roles.ts';
+import { mayBeMisdescribed } from '../interfaces/system.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
@@ -34,7 +38,7 @@ function undisturbedOperations(workload: Workload, evidence: Evidence): readonly
   const { plan } = evidence;
   const rule = quorumRuleOf(plan.cluster);
   // How many nodes a described system needs is not known.
-  const isMajorityEnough = workload.system.mayBeMisdescribed !== true;
+  const isMajorityEnough = !mayBeMisdescribed(workload.system);
   const { timeline } = factsOf(evidence);
   const spans = timeline.withQuorum(rule, isMajorityEnough ? 1 : rule.voters.length);
   const connected = operationsAsked(evidence, workload).filter(({ invoke }) =>
@@ -44,7 +48,7 @@ function undisturbedOperations(workload: Workload, evidence: Evidence): readonly
 }
 
 const mayRecoverSlowly = ({ system }: Workload, { faults = [] }: Evidence): boolean =>
-  system.failover !== undefined && faults.length > 0;
+  askedRolesOf(system) !== undefined && faults.length > 0;
 
 /** A refusal is an answer, but only a success gives the checkers something to judge. Empty if enough operations succeeded. */
 export function missedSuccessGoal(
@@ -66,7 +70,7 @@ export function missedSuccessGoal(
  * pass.
  */
 export function answersGoal(workload: Workload, evidence: Evidence): Goal {
-  const isMajorityEnough = workload.system.mayBeMisdescribed !== true;
+  const isMajorityEnough = !mayBeMisdescribed(workload.system);
   const mayBeSlow = mayRecoverSlowly(workload, evidence);
   const asked = undisturbedOperations(workload, evidence);
   const { timeoutErrors = [] } = workload;
@@ -130,10 +134,11 @@ function withoutOutages(
   const { system } = workload;
   const isLost = ({ completion }: Operation): boolean =>
     !isAnswered(completion) &&
-    ['timeout', ...(system.unansweredErrors ?? [])].includes(completion?.error ?? '');
+    ['timeout', ...unansweredErrorsOf(system)].includes(completion?.error ?? '');
   if (!operations.some(isLost)) return operations;
+  const reader = observerOf(system, 'events');
   const outages = [...evidence.events.values()]
-    .flatMap((events) => events.filter((event) => system.isPlannedOutage?.(event) === true))
+    .flatMap((events) => events.filter((event) => reader?.isPlannedOutage(event) === true))
     .flatMap(({ time }) => time ?? []);
   const answered = operations.filter(hasAnswer);
   const endOf = (time: number, client: number | undefined): number => {
@@ -154,7 +159,7 @@ function areLostTogether(operations: readonly Operation[], { system }: Workload)
     ({ completion }) =>
       completion !== undefined &&
       completion.time > lastNs &&
-      system.unansweredErrors?.includes(completion.error ?? '') === true,
+      unansweredErrorsOf(system).includes(completion.error ?? ''),
   );
 }
 
@@ -206,7 +211,7 @@ export function checkAnswers(
     });
   };
   // A user may have described the operations or the clients of a system wrongly.
-  const isTrusted = workload.system.mayBeMisdescribed !== true;
+  const isTrusted = !mayBeMisdescribed(workload.system);
   for (const f of requiredKinds(workload, evidence.plan)) {
     const ofKind = asked.filter((operation) => operation.f === f);
     if (!isStarved(ofKind)) continue;

@@ -1,7 +1,9 @@
 /** The notes of a pass on its faults: which ones met traffic, which met nothing, and for which there was no time. */
+
 import { formatTime } from '../../checker/report.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { isInContainers } from '../interfaces/nodes.ts';
 import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -31,18 +33,18 @@ export function faultNotes(evidence: Evidence, workload: Workload): string[] {
 
 /** The faults that a default run has only with a further member of the system or the workload. */
 function neverTried({ plan, isSimulated }: Evidence, { system, progress }: Workload): string[] {
-  const { clock, linkProbe, failover, image, compose } = system;
+  const { nodes, linkProbe, roles } = system;
   const lacks = (primitive: Primitive): boolean =>
     !plan.faults.some(({ kind }) => injects(kind, primitive));
   const hasPeers = plan.cluster.nodes > 1;
   const gaps = {
     'a power loss of a node': !isSimulated && lacks('power-loss'),
     'a wrong clock (add `clock`)':
-      !isSimulated && !(clock ?? image ?? compose) && lacks('set-clock'),
+      !isSimulated && nodes.clock.kind !== 'asked' && !isInContainers(system) && lacks('set-clock'),
     'a partition (as processes, nodes need `linkProbe`)':
       !isSimulated && hasPeers && !linkProbe && lacks('cut'),
     'a fault that lasts until a failover (add `role` or `failoverMs`)':
-      hasPeers && failover?.hasRoles === false && failover.timeMs === undefined,
+      hasPeers && roles?.kind === 'equal' && roles.failoverMs === undefined,
     'a connection that stays silent for good (add `callLimitMs`)':
       progress?.callMs === undefined && (system.uses !== undefined || !lacks('break')),
   };

@@ -9,6 +9,7 @@ import { factsOf } from '../facts/facts.ts';
 import { occasionOf } from '../generate/phase-table.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { type FaultKind, hasCondition } from '../interfaces/fault-kind.ts';
+import { systemGoals } from '../interfaces/observer.ts';
 import { type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
@@ -54,7 +55,7 @@ export function goalsOf(
     goals.push({ name: 'a request went to the old leader after a failover', isOwed: false, count });
   }
   goals.push(...(workload.goals?.(evidence) ?? []), ...assertionGoals(workload, evidence));
-  for (const goal of workload.system.goals) {
+  for (const goal of systemGoals(workload.system)) {
     const count = goal.countIn(evidence);
     if (count !== undefined) goals.push({ name: goal.name, isOwed: false, count });
   }
@@ -206,6 +207,6 @@ function unansweredFinals(workload: Workload, { plan, history }: Evidence): read
 /** The goals that a portfolio of these workloads must reach at least once. */
 export function goalNames(workloads: Iterable<Workload>): readonly string[] {
   const all = [...workloads];
-  const ofSystems = all.flatMap(({ system }) => system.goals.map(({ name }) => name));
+  const ofSystems = all.flatMap(({ system }) => systemGoals(system).map(({ name }) => name));
   return [...new Set([...ofSystems, ...all.flatMap((one) => Object.keys(one.sometimes ?? {}))])];
 }

@@ -18,8 +18,11 @@ import { OWN_CLUSTER } from '../facts/needs.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';
 import { PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { isInContainers } from '../interfaces/nodes.ts';
+import { observerOf, systemCauses, systemCheckers } from '../interfaces/observer.ts';
 import type { FaultRecord, Goal, Verdict } from '../interfaces/result.ts';
 import { hasCounted } from '../interfaces/result.ts';
+import { mayBeMisdescribed } from '../interfaces/system.ts';
 import type { ServiceEnd } from '../interfaces/used-services.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { SERVICE_START_MS } from '../nemesis/own-steps.ts';
@@ -91,7 +94,9 @@ const lives: readonly Checker<Run>[] = [
       const result = unlessStalled(checkAvailability(recording), plan, recording);
       const untilNs = result.anomalies[0]?.time;
       const summary =
-        untilNs === undefined ? undefined : workload.system.tooShortLimit?.(evidence, untilNs);
+        untilNs === undefined
+          ? undefined
+          : observerOf(workload.system, 'events')?.tooShortLimit(evidence, untilNs);
       if (summary === undefined) return [result];
       return [{ ...result, verdict: 'not-exercised', summary, anomalies: [] }];
     },
@@ -105,11 +110,11 @@ export function checkersIn(workloads: Iterable<Workload>): readonly CheckerInfo[
   const all = [...workloads];
   const systems = [...new Set(all.map(({ system }) => system))];
   const found = [
-    ...systems.flatMap(({ causes }) => causes),
+    ...systems.flatMap(systemCauses),
     ...all.flatMap(({ checkers }) => checkers),
     answers,
     ...(all.some(({ progress }) => progress) ? [nodeProgress] : []),
-    ...systems.flatMap(({ checkers }) => checkers),
+    ...systems.flatMap(systemCheckers),
     ...lives,
   ];
   const byName = new Map<string, CheckerInfo>();
@@ -144,7 +149,7 @@ export function judge(
   const seen: Evidence = {
     plan,
     isSimulated: recording.isSimulated,
-    isInContainers: (system.image ?? system.compose) !== undefined,
+    isInContainers: isInContainers(system),
     maxLagMs: recording.maxLagMs,
     history,
     events,
@@ -154,7 +159,7 @@ export function judge(
     ...(sessions === undefined ? {} : { sessions }),
     ...(wires === undefined ? {} : { wires }),
   };
-  const evidence = system.examine?.(seen, files) ?? seen;
+  const evidence = observerOf(system, 'files')?.examine(seen, files) ?? seen;
   const checkMs: Record<string, number> = {};
   const checks: CheckResult[] = [];
   const notJudged: Record<string, string> = {};
@@ -190,28 +195,22 @@ export function judge(
   const isSound =
     mistakes.length + broken.length === 0 &&
     (isReached || !mayBeMisconfigured(plan, system)) &&
-    (system.mayBeMisdescribed !== true || !recorded.history.some(hasBrokenProgram));
+    (!mayBeMisdescribed(system) || !recorded.history.some(hasBrokenProgram));
   // A program's own assertion holds also where the description of its system is wrong.
   run([assertions], evidence);
   if (isSound && isReached) {
-    run(system.causes, evidence);
+    run(systemCauses(system), evidence);
     const before = checks.length;
     run(workload.checkers, evidence);
     checks.push(...checks.splice(before).map((result) => unlessUnsettled(result, evidence)));
     // A stuck node explains the missing answers, and its finding names the fault.
     if (hasClients && factsOf(evidence).notes('stuck').length === 0) run([answers], about);
     run([nodeProgress], about);
-    run(system.checkers, evidence);
+    run(systemCheckers(system), evidence);
   }
   if (isSound && plan.search === undefined) run(hasClients ? lives : [serversLived], about);
   const goals = broken.length === 0 ? goalsOf(workload, recording, evidence) : [];
-  const found = findings(
-    recording,
-    checks,
-    goals,
-    system.clock !== undefined && system.runsOnNode !== true,
-    word,
-  );
+  const found = findings(recording, checks, goals, system.nodes.clock.kind === 'asked', word);
   const stall = stallReasons(recording, workload, found.get('not-exercised')?.[0]);
   found.get('unknown')?.push(...stall.unknown);
   const [verdict, reasons] = decide(found);

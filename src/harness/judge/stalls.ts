@@ -2,6 +2,7 @@
 
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
+import { systemCauses, systemCheckers } from '../interfaces/observer.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -21,7 +22,8 @@ export function stallReasons(
 ): { readonly unknown: readonly string[]; readonly notes: readonly string[] } {
   if (maxLagMs <= LAG_MARGIN_MS) return { unknown: [], notes: [] };
   const stall = stoodStill(maxLagMs);
-  if (![...system.causes, ...checkers, ...system.checkers].every((one) => one.toleratesStalls))
+  const all = [...systemCauses(system), ...checkers, ...systemCheckers(system)];
+  if (!all.every((one) => one.toleratesStalls))
     return { unknown: [`${stall}: ${ADVICE}`], notes: [] };
   if (missed === undefined) return { unknown: [], notes: [stall] };
   return { unknown: [`${missed}. The cause may be that ${stall}: ${ADVICE}`], notes: [] };

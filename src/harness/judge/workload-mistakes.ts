@@ -10,13 +10,13 @@ import { isReadStep } from '../../checker/models/transaction-forms.ts';
 import { misfitOf } from '../../checker/models/vocabulary.ts';
 import { field } from '../../checker/report.ts';
 import { PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
-import type { System } from '../interfaces/system.ts';
+import { mayBeMisdescribed, type System } from '../interfaces/system.ts';
 import type { Plan } from '../plan/plan.ts';
 
 /** True if servers that never serve show a mistake of the setup, as with a wrong command, class path or version of Java. */
 export function mayBeMisconfigured({ system: servers, zoo }: Plan, system: System): boolean {
   return (
-    system.mayBeMisdescribed === true ||
+    mayBeMisdescribed(system) ||
     (servers !== undefined && servers !== system.name && zoo === undefined)
   );
 }

@@ -18,6 +18,7 @@ import {
   minNodesOf,
   subfamilyOf,
 } from '../interfaces/fault-kind.ts';
+import { diskRulesOf } from '../interfaces/nodes.ts';
 import { gapIn, type Party, type Primitive, primitivesWith } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Abilities } from '../interfaces/world.ts';
@@ -628,8 +629,8 @@ export function excludeEachOther(
 }
 
 /** False in the default run of a system without `disk`. Its nodes get power losses, although they may have no files. */
-export function mustWrite(plan: Pick<Plan, 'phases'>, system: Pick<System, 'disk'>): boolean {
-  return plan.phases === undefined || system.disk !== undefined;
+export function mustWrite(plan: Pick<Plan, 'phases'>, system: System): boolean {
+  return plan.phases === undefined || diskRulesOf(system) !== undefined;
 }
 
 /** The family under which reports show a kind. A system's own kinds stand for themselves. */
@@ -699,8 +700,8 @@ export function leavesAlive(kind: FaultKind | undefined): boolean {
 }
 
 /** The calls of a module use no link, so some faults would have nothing to act on. */
-export function whyNotWithModule(kind: FaultKind, { module, ports }: System): string | undefined {
-  if (module === undefined) return undefined;
+export function whyNotWithModule(kind: FaultKind, { nodes, ports }: System): string | undefined {
+  if (nodes.kind !== 'module') return undefined;
   const used = primitivesOf(kind);
   if (used.includes('cut-clients')) return 'no fault of a link touches the calls of a module';
   return used.includes('break') && Object.keys(ports).length === 0

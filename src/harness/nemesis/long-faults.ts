@@ -5,7 +5,6 @@
 
 import type { Prng } from '../../base/prng.ts';
 import { hasTag } from '../interfaces/fault-kind.ts';
-import type { Failover } from '../interfaces/system-capabilities.ts';
 import type { PlanFault } from '../plan/plan.ts';
 import { type FaultKinds, faultKinds, injects, laneOf, lanes } from './faults.ts';
 import { STEP_TIMEOUT_MS } from './own-steps.ts';
@@ -23,7 +22,11 @@ const MIN_AFTER_FAILOVER_MS = 1500;
 const MAX_BURST = 4;
 const MAX_STRETCHED_MS = 60_000;
 
-export interface LongFaultOptions extends Failover {
+export interface LongFaultOptions {
+  /** Nodes report whether they lead. */
+  readonly hasRoles: boolean;
+  /** See `AskedRoles.failoverMs`. */
+  readonly timeMs: number | 'never' | undefined;
   readonly nodes: number;
   readonly timeLimitMs: number;
   /** The user has set the lengths of faults, or the gaps between them. These then stay as drawn. */
@@ -53,7 +56,7 @@ export function withLongFaults(
     : withRests(faults, Math.max(MIN_SERVING_LIMIT_MS, limitOf(options)));
 }
 
-function limitOf({ timeMs }: Failover): number {
+function limitOf({ timeMs }: Pick<LongFaultOptions, 'timeMs'>): number {
   return typeof timeMs === 'number' ? 2 * timeMs : DEFAULT_LIMIT_MS;
 }
 

@@ -103,7 +103,15 @@ export class Nemesis {
     const streams = streamsOf(world) ?? new RandomStreams(plan.seed);
     const ledger = new Ledger();
     const clock = new PlanClock(world);
-    const victims = new Victims({ plan, world, streams, ledger, exposed, over: this.#over });
+    const victims = new Victims({
+      plan,
+      world,
+      system,
+      streams,
+      ledger,
+      exposed,
+      over: this.#over,
+    });
     const hasCrashed = (): boolean => this.#crashes().length > 0;
 
     this.#exits = collectExits(world);
@@ -115,7 +123,7 @@ export class Nemesis {
       recorder,
       ledger,
       faults,
-      outageKinds: faultsOfServices(kinds, system.compose !== undefined),
+      outageKinds: faultsOfServices(kinds, system.nodes.kind === 'compose'),
       spawn,
       onStarted: () => this.#retry(this.#waiting.splice(0)),
     });

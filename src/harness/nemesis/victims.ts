@@ -1,10 +1,12 @@
 /** Turns the target of a fault into nodes or clients, at the moment at which it is injected. */
+
 import type { Prng, RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import { type Signal, sleep, type Task } from '../../base/task.ts';
-import { field } from '../../checker/report.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { observerOf } from '../interfaces/observer.ts';
 import { primitives } from '../interfaces/primitives.ts';
+import type { System } from '../interfaces/system.ts';
 import type { World } from '../interfaces/world.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
 import { groupsLedIn, probeModes } from '../world/shared/ensemble.ts';
@@ -14,8 +16,6 @@ import type { Ledger } from './ledger.ts';
 /** How long a fault waits for a node with the role that it targets. */
 const FIND_ROLE_MS = 3000;
 const FIND_RETRY_MS = 200;
-/** The fields of events that name another node. */
-const naming = ['leader', 'learner', 'from'] as const;
 
 /** The groups that a victim led, and all nodes that led one of them at that time. */
 export interface Led {
@@ -32,6 +32,7 @@ export interface Chosen {
 interface Cluster {
   readonly plan: Plan;
   readonly world: World;
+  readonly system: System;
   readonly streams: RandomStreams;
   readonly ledger: Ledger;
   /** The nodes that take faults. */
@@ -50,10 +51,8 @@ export class Victims {
   }
 
   observe(event: TracedEvent): void {
-    for (const name of naming) {
-      const other = field(event.args, name);
-      if (typeof other === 'number' && other !== event.node) this.#partners.set(event.node, other);
-    }
+    const partner = observerOf(this.#cluster.system, 'events')?.partnerIn(event);
+    if (partner !== undefined) this.#partners.set(event.node, partner);
   }
 
   *choose({ id, target }: PlanFault, kind: FaultKind, reporter: number | undefined): Task<Chosen> {

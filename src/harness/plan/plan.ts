@@ -4,6 +4,7 @@
  */
 
 import * as z from 'zod';
+import { HEARTBEAT_KEY } from '../store/migrations/stored-keys.ts';
 import type { Behaviour, BehaviourStep } from './behaviour.ts';
 
 export const PLAN_VERSION = 1;
@@ -115,7 +116,7 @@ export interface PlanPhase {
 export interface ClusterSpec {
   readonly nodes: number;
   /** The system's heartbeat: within a few of them it notices a loss, and its nodes report their clocks. */
-  readonly tickTimeMs: number;
+  readonly [HEARTBEAT_KEY]: number;
   /** So many of the last nodes have a copy, but no vote: no majority counts them. Absent: none. */
   readonly observers?: number | undefined;
   /** 1: nodes leave and join while the cluster runs. */
@@ -132,7 +133,10 @@ export interface ClusterSpec {
 }
 
 /** Within a few heartbeats a system notices a loss, and its nodes report their clocks. */
-export const heartbeatMsOf = (cluster: ClusterSpec): number => cluster.tickTimeMs;
+export const heartbeatMsOf = (cluster: ClusterSpec): number => cluster[HEARTBEAT_KEY];
+
+/** The cluster of a system that has no settings. Its heartbeat only paces the harness. */
+export const plainCluster = (nodes: number): ClusterSpec => ({ nodes, [HEARTBEAT_KEY]: 100 });
 
 /** A cluster that its owner runs. The harness starts no nodes there. */
 export interface RunningCluster {
@@ -264,7 +268,7 @@ const planSchema = object<Plan>({
   cluster: z
     .object({
       nodes: z.number().int().min(1).max(255),
-      tickTimeMs: count,
+      [HEARTBEAT_KEY]: count,
       observers: count.optional(),
     })
     .catchall(z.number()),

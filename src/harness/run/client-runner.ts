@@ -10,8 +10,9 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program, ProgramOutcome } from '../../program/program.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';
+import { endSession, usesLibrary } from '../interfaces/client-driver.ts';
 import { streamsOf } from '../interfaces/machines.ts';
-import type { SessionJournal } from '../interfaces/system-capabilities.ts';
+import type { SessionJournal } from '../interfaces/observer.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';
 import { CLIENTS, type World, type WorldClient } from '../interfaces/world.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
@@ -165,7 +166,7 @@ export class ClientRunner {
     progress.isDone = true;
     this.#pending = undefined;
     const ending = outcome
-      ? endingOf(outcome, progress.hasBegun, workload.system.errorOf)
+      ? endingOf(outcome, progress.hasBegun, workload.system.client.errorOf)
       : this.#timedOut(op, progress.hasBegun);
     this.#complete(op, invoke, ending);
     return ending;
@@ -173,7 +174,7 @@ export class ClientRunner {
 
   #timedOut({ limitMs }: PlanOperation, hasBegun: boolean): Ending {
     if (hasBegun) return { type: 'info', error: limitMs === undefined ? 'timeout' : CANCELLED };
-    const reason = this.#run.workload.system.library && { reason: '`open` had not ended' };
+    const reason = usesLibrary(this.#run.workload.system) && { reason: '`open` had not ended' };
     return { type: 'fail', error: 'NotConnected', ...reason };
   }
 
@@ -261,7 +262,7 @@ export class ClientRunner {
   /** A client library may hang in `open`, or keep a dead connection. So a fresh client asks a node before that is called stuck. */
   #isSilentForLong(): boolean {
     const { plan, world, workload } = this.#run;
-    if (workload.system.library === undefined || this.#silentNs === undefined) return false;
+    if (!usesLibrary(workload.system) || this.#silentNs === undefined) return false;
     const limitMs = (plan.knobs.progressMs ?? MIN_SERVING_LIMIT_MS) / CLIENTS_PER_LIMIT;
     return world.nowNs() - this.#silentNs >= limitMs * 1e6;
   }
@@ -269,7 +270,7 @@ export class ClientRunner {
   /** Ends the session in good order, and drops the client. Returns false if there was no response within `timeoutMs`. */
   *close(timeoutMs: number): Task<boolean> {
     const { world, workload } = this.#run;
-    const outcome = yield* runAndDrop(world, this.#client, workload.system.close(), timeoutMs);
+    const outcome = yield* runAndDrop(world, this.#client, endSession(workload.system), timeoutMs);
     return outcome !== undefined;
   }
 

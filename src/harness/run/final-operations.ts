@@ -1,8 +1,11 @@
 /** Runs the final operations of a workload on each node in turn, after the last heal. */
+
 import { sleep, type Task } from '../../base/task.ts';
 import { FINAL_CLIENT_ID } from '../../checker/report.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
+import { mayBeMisdescribed } from '../interfaces/system.ts';
 import type { PlanOperation } from '../plan/plan.ts';
+import { heartbeatMsOf } from '../plan/plan.ts';
 import { CLOSE_TIMEOUT_MS, ClientRunner } from './client-runner.ts';
 import type { Run } from './run.ts';
 
@@ -49,7 +52,7 @@ export function* runFinalOperations(run: Run): Task<boolean> {
  */
 function extremeTimeoutMs({ plan, world, journal }: Run, node: number): number | undefined {
   if (world.name !== 'simulation' || journal === undefined) return undefined;
-  return plan.cluster.tickTimeMs * (node % 2 === 0 ? 100 : 1.5);
+  return heartbeatMsOf(plan.cluster) * (node % 2 === 0 ? 100 : 1.5);
 }
 
 /** The node has refused the operation, or does not have to respond. */
@@ -85,7 +88,7 @@ function* insist(
 /** An operation that has never worked on any node shows a mistake in the test, such as a misspelt query. */
 function report(run: Run, { op: { f, key }, node, error, time }: Failure): void {
   const name = key === undefined ? f : `${f} ${key}`;
-  if (run.succeededKinds.has(f) || run.workload.system.mayBeMisdescribed !== true) {
+  if (run.succeededKinds.has(f) || !mayBeMisdescribed(run.workload.system)) {
     const message = `the operation ${name} did not succeed on ${run.word} ${node} after the heal: ${error}`;
     run.unavailable.push({ phase: 'final', message, time });
     return;

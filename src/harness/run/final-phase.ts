@@ -1,8 +1,13 @@
 /** The end of a run: the clients leave, the replicas catch up, and everything is read from every node. */
+
 import { all, sleep, type Task } from '../../base/task.ts';
+import { usesLibrary } from '../interfaces/client-driver.ts';
 import { disksOf } from '../interfaces/machines.ts';
+import { observerOf } from '../interfaces/observer.ts';
+import { mayBeMisdescribed } from '../interfaces/system.ts';
 import { failureOf } from '../interfaces/world-error.ts';
 import type { Plan } from '../plan/plan.ts';
+import { heartbeatMsOf } from '../plan/plan.ts';
 import { isServingMode, type Modes } from '../world/shared/ensemble.ts';
 import { awaitCatchUp, runFinals } from './catch-up.ts';
 import { CLOSE_TIMEOUT_MS, type ClientRunner } from './client-runner.ts';
@@ -12,7 +17,7 @@ import { EarlyEnd, type Run } from './run.ts';
 import { requireServing } from './serving.ts';
 
 /** The wait after the last write, so that commits and flushes reach every node. */
-export const quietMsOf = ({ cluster }: Plan): number => 6 * cluster.tickTimeMs;
+export const quietMsOf = ({ cluster }: Plan): number => 6 * heartbeatMsOf(cluster);
 
 /** Most clients close their sessions. The plan may let some crash instead. */
 export function* endSessions(run: Run): Task {
@@ -37,7 +42,7 @@ function beginFinalPhase(run: Run): void {
 
 /** In a test file, the end of a client may be described wrongly, so it needs no response. */
 function* closeAll(run: Run, runners: readonly ClientRunner[]): Task {
-  const isRequired = run.workload.system.mayBeMisdescribed !== true;
+  const isRequired = !mayBeMisdescribed(run.workload.system);
   const timeoutMs = isRequired ? run.plan.final.timeoutMs : CLOSE_TIMEOUT_MS;
   function* close(runner: ClientRunner): Task {
     const isAnswered = yield* runner.close(timeoutMs);
@@ -55,7 +60,7 @@ function* crashInTurn({ plan, world }: Run, runners: readonly ClientRunner[]): T
   const expiryMs = 2 * plan.knobs.sessionTimeoutMs + MIN_RECOVERY_MS;
   for (const runner of runners) {
     runner.crash();
-    yield* sleep(world, runner === runners.at(-1) ? expiryMs : 2 * plan.cluster.tickTimeMs);
+    yield* sleep(world, runner === runners.at(-1) ? expiryMs : 2 * heartbeatMsOf(plan.cluster));
   }
 }
 
@@ -94,8 +99,7 @@ function* restart(run: Run, node: number): Task {
 /** The nodes of a test file that serve still get the final reads, so that a node that stays down hides no loss. */
 export function* giveUpOnSilentNodes(run: Run, modes: Modes): Task {
   run.clientNodes = run.clientNodes.filter((node) => isServingMode(modes.get(node)));
-  if (run.workload.system.library === undefined || run.clientNodes.length === 0)
-    throw new EarlyEnd();
+  if (!usesLibrary(run.workload.system) || run.clientNodes.length === 0) throw new EarlyEnd();
   beginFinalPhase(run);
   yield* closeAll(run, run.runners.splice(0));
   yield* sleep(run.world, run.plan.final.quietMs ?? 0);
@@ -111,7 +115,7 @@ export function* readFinalState(run: Run): Task {
 export function* runDrill(run: Run): Task {
   const { plan, world, nodes } = run;
   const { machines } = world;
-  const drill = run.workload.system.drill?.(plan);
+  const drill = observerOf(run.workload.system, 'drill')?.drillOf(plan);
   if (machines.kind !== 'cores' || drill === undefined) return;
   run.note('phase', drill.name);
   const files = new Map(nodes.map((node) => [node, machines.operator.files(node)]));

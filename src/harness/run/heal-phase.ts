@@ -1,6 +1,8 @@
 /** After the workload phase all faults are healed. The system then has to serve the same clients again. */
+
 import { required } from '../../base/assert.ts';
 import { all, sleep, type Task } from '../../base/task.ts';
+import { mayBeMisdescribed } from '../interfaces/system.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
 import { failureOf } from '../interfaces/world-error.ts';
 import type { Run } from './run.ts';
@@ -76,6 +78,6 @@ export function* recover(run: Run): Task {
 function kindsToRecover({ plan, workload, recorder }: Run): readonly string[] {
   const planned = new Set(plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f)));
   const isTrusted = (f: string): boolean =>
-    workload.system.mayBeMisdescribed !== true || recorder.hasSucceeded(f, 0);
+    !mayBeMisdescribed(workload.system) || recorder.hasSucceeded(f, 0);
   return requiredKinds(workload, plan).filter((f) => planned.has(f) && isTrusted(f));
 }

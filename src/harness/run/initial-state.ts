@@ -2,9 +2,11 @@
  * Reads the data that a system has before the first operation, as from a dump or a copied folder. Each read that finds something
  * becomes an operation of the history, from which the checkers take their initial state.
  */
+
 import { sleep, type Task } from '../../base/task.ts';
 import { INITIAL_ID } from '../../checker/input/initial-state.ts';
 import type { Ending } from '../history/outcome.ts';
+import { usesLibrary } from '../interfaces/client-driver.ts';
 import { isReading } from '../interfaces/workload.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import type { RunContext } from './client-runner.ts';
@@ -18,7 +20,7 @@ const WARM_UP_MS = 5000;
 const RETRY_MS = 250;
 
 export function* readInitialState(run: RunContext, nodes: readonly number[]): Task {
-  const reads = run.workload.system.library === undefined ? [] : distinctReads(run);
+  const reads = usesLibrary(run.workload.system) ? distinctReads(run) : [];
   // A read may fail before the first write, also by an assertion. It must not trigger a fault that waits for it.
   const quiet: RunContext = {
     ...run,

@@ -1,6 +1,9 @@
 /** The workload phase: the clients run their operations while the nemesis injects its faults. */
+
 import { all, sleep, type Task } from '../../base/task.ts';
 import { isAboutWrite } from '../../checker/findings.ts';
+import { observerOf } from '../interfaces/observer.ts';
+import { reportsRoles } from '../interfaces/roles.ts';
 import { headlineOf } from '../judge/finding-text.ts';
 import type { PlanClient } from '../plan/plan.ts';
 import { modesByNode, probeModes } from '../world/shared/ensemble.ts';
@@ -57,12 +60,13 @@ export function* applyLoad(run: Run): Task {
 /** Starts the tasks that observe the nodes beside the clients. */
 function startWatches(run: Run): void {
   const { plan, world, recorder, nemesis, progress, spawn } = run;
-  const { hasSingleLeader = false, failover } = run.workload.system;
+  const { system } = run.workload;
   if (progress !== undefined) spawn(progress.watch());
   if (plan.modesEveryMs !== undefined) spawn(noteModes(run, plan.modesEveryMs));
 
   let leaders: LeaderWatch | undefined;
-  if (hasSingleLeader || failover?.hasRoles === true) {
+  if (reportsRoles(system)) {
+    const hasSingleLeader = observerOf(system, 'leaders') !== undefined;
     leaders = new LeaderWatch({ world, recorder, hasSingleLeader, spawn });
     for (const node of run.nodes) spawn(leaders.follow(node));
   }

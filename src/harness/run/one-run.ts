@@ -8,9 +8,10 @@ import { commandLine } from '../../build/installation.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Fingerprint } from '../interfaces/machines.ts';
+import type { MakeServer } from '../interfaces/nodes.ts';
+import { systemMeasures } from '../interfaces/observer.ts';
 import { NO_GAPS } from '../interfaces/primitives.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../interfaces/result.ts';
-import type { MakeServer } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Abilities, World, WorldName } from '../interfaces/world.ts';
 import { type Judgement, judge } from '../judge/judge.ts';
@@ -87,7 +88,7 @@ function outcomeOf(
   const { evidence, checks } = judgement;
   const measures = recording.isInterrupted
     ? undefined
-    : workload.system.measure?.(evidence, checks);
+    : systemMeasures(workload.system, evidence, checks);
   const measured = measures === undefined ? {} : { measures };
   return { plan, result: { ...result, system, ...measured }, evidence, recording };
 }
@@ -144,7 +145,7 @@ function simulate(
   const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
   const simulation =
-    system.simulation?.(plan, recorder) ??
+    system.nodes.simulate?.(plan, recorder) ??
     new SimulationWorld({ plan, system, makeServer, watch, recorder, ...limit });
   const world: World = wrap?.(simulation) ?? simulation;
   const exits = collectExits(world);

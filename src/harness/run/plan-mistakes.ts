@@ -77,7 +77,7 @@ function checkOperation(
   } catch (error) {
     const isMistake =
       error instanceof HarnessError ||
-      (plan.file === undefined && workload.system.errorOf(error) === undefined);
+      (plan.file === undefined && workload.system.client.errorOf(error) === undefined);
     if (isMistake)
       throw planMistake(
         `operation ${id} of client ${client}`,

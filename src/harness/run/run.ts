@@ -11,7 +11,7 @@ import { HistoryRecorder } from '../history/history.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';
 import { hasOutput } from '../interfaces/machines.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
-import type { SessionJournal } from '../interfaces/system-capabilities.ts';
+import { observerOf, type SessionJournal } from '../interfaces/observer.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Remains, ServerExit, World } from '../interfaces/world.ts';
 import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
@@ -92,7 +92,7 @@ export class Run implements RunContext {
     this.clientNodes = nodesTaking('clients', system, plan.cluster.nodes);
     this.recorder = recorder;
     this.exits = collectExits(world);
-    this.journal = system.journal?.(() => world.nowNs());
+    this.journal = observerOf(system, 'sessions')?.journal(() => world.nowNs());
     this.progress = progress;
     this.nemesis = new Nemesis({ plan, world, recorder, system, progress, spawn: this.spawn });
     this.#output = hasOutput(world) ? collectOutput(world) : undefined;
@@ -121,7 +121,7 @@ export class Run implements RunContext {
   #durableStates(): ((event: TracedEvent) => unknown) | undefined {
     const { machines } = this.world;
     if (machines.kind !== 'cores') return undefined;
-    const read = this.workload.system.readsDurableStates?.();
+    const read = observerOf(this.workload.system, 'durable-states')?.reader();
     return read && ((event) => read(event, () => machines.durableFiles(event.node)));
   }
 

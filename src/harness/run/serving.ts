@@ -1,5 +1,8 @@
 /** Requires that the nodes serve, at the start of a run and after its faults. */
+
 import type { Task } from '../../base/task.ts';
+import { usesLibrary } from '../interfaces/client-driver.ts';
+import { observerOf } from '../interfaces/observer.ts';
 import type { ServerExit } from '../interfaces/world.ts';
 import { awaitServing, isServingMode, type Modes, type Serving } from '../world/shared/ensemble.ts';
 import { EarlyEnd, type Run } from './run.ts';
@@ -39,7 +42,7 @@ function describeOutage(
   const { plan, word } = run;
   const { system } = run.workload;
   // In a test file, "the ensemble" would read as a service that the nodes use.
-  const isOfTestFile = system.library !== undefined;
+  const isOfTestFile = usesLibrary(system);
   const who = isOfTestFile ? 'the nodes' : 'the ensemble';
   const [exit] = run.exits;
   if (phase === 'start' && exit !== undefined)
@@ -54,7 +57,7 @@ function describeOutage(
     phase === 'start' && isOfTestFile && leaders.length > 1
       ? '. Only one node may lead, or one in each group if `role` returns { role, group }'
       : '';
-  const causes = system.explainOutage?.(run.events, down) ?? advice;
+  const causes = observerOf(system, 'events')?.explainOutage(run.events, down) ?? advice;
   const restarts = run.failedRestarts.map((text) => `; ${text}`);
   const outage = `${who} did not serve within ${plan.final.timeoutMs} ms after ${when}`;
   return [outage, `: ${seen}`, ...restarts, causes];

@@ -3,6 +3,8 @@
 import { assert } from '../../base/assert.ts';
 import { sleep, type Task } from '../../base/task.ts';
 import type { Program } from '../../program/program.ts';
+import { endSession, usesLibrary } from '../interfaces/client-driver.ts';
+import { askedRolesOf } from '../interfaces/roles.ts';
 import { failureOf } from '../interfaces/world-error.ts';
 import { withinLimit } from '../nemesis/own-steps.ts';
 import { type Modes, SERVING_POLL_MS } from '../world/shared/ensemble.ts';
@@ -20,7 +22,7 @@ function cannotBegin(run: Run, problem: string): EarlyEnd {
 
 export function* startNodes(run: Run): Task {
   const { world, workload, nemesis, word, filesFolder } = run;
-  const { uses, compose } = workload.system;
+  const { uses, nodes } = workload.system;
   run.note('phase', 'start');
   if (uses !== undefined && world.services === undefined) {
     const problem = `the world ${world.name} cannot start the services of \`uses\`: leave --connect out`;
@@ -28,7 +30,7 @@ export function* startNodes(run: Run): Task {
   }
   const preparation = { actions: nemesis.actions, externals: workload.services?.(), filesFolder };
   const error = yield* run.waitFor(
-    compose === undefined ? `all ${word}s to serve` : 'Compose to build and start its services',
+    nodes.kind === 'compose' ? 'Compose to build and start its services' : `all ${word}s to serve`,
     failureOf(world.start(preparation)),
   );
   // A start may load code, and no client has run yet.
@@ -39,7 +41,7 @@ export function* startNodes(run: Run): Task {
 /** Waits until all nodes accept connections, and lets the system form its cluster. */
 export function* bootstrap(run: Run): Task {
   const { plan, world, workload } = run;
-  if (workload.system.bootstrap === undefined || plan.running !== undefined) return;
+  if (askedRolesOf(workload.system)?.bootstrap === undefined || plan.running !== undefined) return;
   function* repeat(): Task {
     const { machines } = world;
     assert('bootstrap' in machines, 'the machines can call bootstrap()', { kind: machines.kind });
@@ -71,7 +73,7 @@ function* trySetup(run: Run, modes: Modes): Task<string | undefined> {
   function* program(): Program<void> {
     yield { call: 'connected' };
     yield* workload.setup(plan.workloadParams);
-    yield* workload.system.close();
+    yield* endSession(workload.system);
   }
   const attempts = serversOfAttempts(run, modes);
   let failure = '';
@@ -94,7 +96,7 @@ function* trySetup(run: Run, modes: Modes): Task<string | undefined> {
 /** A client library talks to one node, so it tries the nodes in turn, from the leader on. */
 function serversOfAttempts(run: Run, modes: Modes): readonly (readonly number[])[] {
   const nodes = run.clientNodes;
-  if (run.workload.system.library === undefined) return Array(SETUP_ATTEMPTS).fill(nodes);
+  if (!usesLibrary(run.workload.system)) return Array(SETUP_ATTEMPTS).fill(nodes);
   const leader = nodes.findIndex((node) => modes.get(node) === 'leader');
   const first = Math.max(0, leader);
   const length = Math.max(SETUP_ATTEMPTS, 2 * nodes.length + 1);

@@ -51,8 +51,11 @@ export function judgeAgain(
     checkers: workload.checkers.map(limited),
     system: {
       ...system,
-      causes: system.causes.map(limited),
-      checkers: system.checkers.map(limited),
+      observers: system.observers.map(({ causes = [], checkers = [], ...observer }) => ({
+        ...observer,
+        causes: causes.map(limited),
+        checkers: checkers.map(limited),
+      })),
     },
   };
   const judged = judge(plan, ofThatVersion, recording, Date.now);

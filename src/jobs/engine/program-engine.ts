@@ -1,6 +1,7 @@
 /** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
 
 import { dirname, join } from 'node:path';
+import { simulatedModulesOf } from '../../harness/interfaces/nodes.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
 import type { MessageRecorder } from '../../harness/messages/message-trace.ts';
@@ -43,21 +44,25 @@ export function programEngine(
     };
     const { system } = outer;
     // The audit compares two runs, so the run that records the messages is not a part of it.
-    const simulation = (plan: Plan, recorder?: MessageRecorder): ProgramWorld => {
+    const simulate = (plan: Plan, recorder?: MessageRecorder): ProgramWorld => {
       world = new ProgramWorld({
         plan,
         refusesLack,
         system,
         loadSystem,
         folder: dirname(file),
-        aliases: new Map([...aliases, ...replacements(system.simulatedModules, dirname(file))]),
+        aliases: new Map([...aliases, ...replacements(simulatedModulesOf(system), dirname(file))]),
         ...(recorder === undefined ? { audit } : { recorder, servicesFolder }),
       });
       return world;
     };
     return {
       ...outer,
-      system: { ...system, simulation, errorOf: (error) => own.system.errorOf(error) },
+      system: {
+        ...system,
+        nodes: { ...system.nodes, simulate },
+        client: { ...system.client, errorOf: (error) => own.system.client.errorOf(error) },
+      },
       setup: (params) => own.setup(params),
       operation: (operation, context) => own.operation(operation, context),
       goals: (evidence) => own.goals?.(evidence) ?? [],

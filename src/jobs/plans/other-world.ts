@@ -2,6 +2,7 @@
 
 import { messageOf } from '../../base/thrown.ts';
 import { type FaultKind, hasCondition } from '../../harness/interfaces/fault-kind.ts';
+import { programOf } from '../../harness/interfaces/nodes.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Abilities, World, WorldName } from '../../harness/interfaces/world.ts';
 import {
@@ -42,7 +43,7 @@ export async function abilitiesOf(
 }
 
 function simulationOf(plan: Plan, system: System): World {
-  return system.simulation?.(plan) ?? new SimulationWorld({ plan, system });
+  return system.nodes.simulate?.(plan) ?? new SimulationWorld({ plan, system });
 }
 
 /**
@@ -62,7 +63,7 @@ export async function worldWithFaults(
       return undefined;
     });
   const processes = await tryWorld('process');
-  const hasNamespaces = system.program !== undefined && worldOfProcesses() === 'namespace';
+  const hasNamespaces = programOf(system) !== undefined && worldOfProcesses() === 'namespace';
   const worlds = [
     processes && hasNamespaces ? inNamespaces(processes) : undefined,
     processes,

@@ -11,6 +11,7 @@ import {
   hasTag,
 } from '../../harness/interfaces/fault-kind.ts';
 import { sparedNodes } from '../../harness/interfaces/node-kinds.ts';
+import { reportsRoles } from '../../harness/interfaces/roles.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
@@ -173,8 +174,7 @@ async function fitFaults(
   const wanted = known
     .filter((kind) => takesAll || !isUsualOnlyInSimulation(kind) || isPromised(kind))
     .filter(isSurvivable);
-  const keepsPorts =
-    world === 'process' && !takesAll && workload.system.library?.isCommand !== true;
+  const keepsPorts = world === 'process' && !takesAll && workload.system.client.kind !== 'command';
   const settings = {
     ...request.settings,
     ...(keepsPorts && request.file && { keepsClientPorts: 1 }),
@@ -188,12 +188,12 @@ async function fitFaults(
 
 /** Nodes that elect a leader among themselves must not pass a default run that could not separate them. */
 function partitionsToRequire(
-  { failover, uses, module, ports }: System,
+  system: System,
   nodes: number,
   wanted: readonly FaultKind[],
 ): ReadonlyMap<string, readonly FaultKind[]> {
-  const mayTalk = module === undefined || Object.keys(ports).length > 0;
-  const isReplicated = nodes > 1 && mayTalk && failover?.hasRoles === true && uses === undefined;
+  const mayTalk = system.nodes.kind !== 'module' || Object.keys(system.ports).length > 0;
+  const isReplicated = nodes > 1 && mayTalk && reportsRoles(system) && system.uses === undefined;
   const partitions = wanted.filter(({ family }) => family === 'partition');
   return new Map(isReplicated && partitions.length > 0 ? [['partition', partitions]] : []);
 }

@@ -7,7 +7,8 @@ import { faultKindsOf, laneOf } from '../../harness/nemesis/faults.ts';
 import type { RunRequest } from './plan-run.ts';
 
 /** A request that chooses its faults or its observers gets no scenarios. One that chooses a size or a time gets those that fit. */
-export function scenariosOf(request: RunRequest, { features = [] }: System): readonly Scenario[] {
+export function scenariosOf(request: RunRequest, { planner }: System): readonly Scenario[] {
+  const features = planner?.features ?? [];
   const { nemesis, nodes, observers } = request;
   if (observers !== undefined || !usualFaults.every((kind) => nemesis.includes(kind))) return [];
   const isTimed =

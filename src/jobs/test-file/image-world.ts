@@ -27,20 +27,21 @@ export async function makeImageWorld(
   mayBeForwarded = false,
 ): Promise<ContainerWorld> {
   const { system } = options;
-  const { name, compose } = system;
-  // Compose has the images and the commands of its nodes.
-  const { image, program } = compose ? { image: '', program: () => ({ command: [] }) } : system;
-  if (image === undefined || program === undefined) {
+  const { name, nodes } = system;
+  if (nodes.kind !== 'image' && nodes.kind !== 'compose') {
     throw new HarnessError(
       'no-such-world',
       `The system ${name} cannot run in the world container, because it has no \`image\`.`,
       `Add one, or use --world ${worldOfProcesses()}.`,
     );
   }
+  // Compose has the images and the commands of its nodes.
+  const { image, program } =
+    nodes.kind === 'image' ? nodes : { image: '', program: () => ({ command: [] }) };
   const refusal = (code: string, remedy: string, why: string | undefined): HarnessError =>
     new HarnessError(
       code,
-      `${compose ? compose.file : `The image ${image}`} cannot run here.`,
+      `${nodes.kind === 'compose' ? nodes.file : `The image ${image}`} cannot run here.`,
       `${remedy}. See: ${commandLine('doctor')}`,
       why,
     );
@@ -73,23 +74,23 @@ export async function makeImageWorld(
 const warned = new Set<string>();
 
 async function readProject(
-  { system: { compose, ports }, cluster, folder = '.' }: RealWorldOptions,
+  { system: { nodes: compose, ports }, cluster, folder = '.' }: RealWorldOptions,
   { docker }: Engine,
 ): Promise<ComposeSystem | undefined> {
-  if (compose === undefined) return undefined;
-  if (cluster.nodes !== compose.nodes.length) {
+  if (compose.kind !== 'compose') return undefined;
+  if (cluster.nodes !== compose.services.length) {
     throw new HarnessError(
       'compose-unfit',
-      `The run has ${cluster.nodes} nodes, but \`nodes\` of the system names ${compose.nodes.length}.`,
+      `The run has ${cluster.nodes} nodes, but \`nodes\` of the system names ${compose.services.length}.`,
       'Leave --nodes out. If the workloads differ in their nodes, choose one with --workload.',
     );
   }
   const path = resolve(folder, compose.file);
-  const file = await readComposeFile(path, compose.nodes);
+  const file = await readComposeFile(path, compose.services);
   const taken = (await docker.listNetworks())
     .flatMap(({ IPAM }) => IPAM?.Config ?? [])
     .flatMap(({ Subnet }) => Subnet ?? []);
-  const system = composeSystem(path, file, compose.nodes, ports, taken);
+  const system = composeSystem(path, file, compose.services, ports, taken);
   for (const warning of system.warnings) {
     if (!warned.has(warning)) process.stderr.write(`Warning: Compose: ${plainLines(warning)}\n`);
     warned.add(warning);

@@ -5,6 +5,8 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import { translateAll } from '../../build/typescript-sources.ts';
+import { usesLibrary } from '../../harness/interfaces/client-driver.ts';
+import { isInContainers, moduleOf, simulatedModulesOf } from '../../harness/interfaces/nodes.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
@@ -119,7 +121,8 @@ function requireAllUsed(
   }
 }
 
-function requireModule({ module }: System, path: string): void {
+function requireModule(system: System, path: string): void {
+  const module = moduleOf(system);
   if (module === undefined) return;
   const file = resolve(dirname(path), module);
   if (statSync(file, { throwIfNoEntry: false })?.isFile()) return;
@@ -131,7 +134,8 @@ function requireModule({ module }: System, path: string): void {
   });
 }
 
-function prepareModule({ module }: System, folder: string): void {
+function prepareModule(system: System, folder: string): void {
+  const module = moduleOf(system);
   try {
     if (module !== undefined) translateAll(realpathSync(resolve(folder, module)));
   } catch (error) {
@@ -147,14 +151,14 @@ async function withServiceFaults(
 ): Promise<readonly Workload[]> {
   const systems = new Map<System, System>();
   for (const { system } of workloads) {
-    if (system.compose === undefined || systems.has(system)) continue;
+    if (system.nodes.kind !== 'compose' || systems.has(system)) continue;
     const { readComposeFile } = await import(
       '../../harness/world/container/compose/compose-file.ts'
     );
     const { withComposeFaults } = await import('../../harness/define/compose-faults.ts');
-    const { file, nodes } = system.compose;
+    const { file, services } = system.nodes;
     try {
-      const read = await readComposeFile(resolve(dirname(path), file), nodes);
+      const read = await readComposeFile(resolve(dirname(path), file), services);
       systems.set(system, withComposeFaults(system, read));
     } catch (error) {
       if (!(error instanceof HarnessError && error.code === 'compose-unreadable')) throw error;
@@ -192,14 +196,14 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
     async programWorld(plan) {
       const { system } = workloads.get(plan.workload) as Workload;
       requireFit(path, system, 'simulation');
-      if (system.library === undefined) {
+      if (!usesLibrary(system)) {
         throw new HarnessError(
           'not-simulated',
           `The system in ${path} cannot be simulated.`,
           `Describe it with defineSystem, or use --world ${worldOfProcesses()}.`,
         );
       }
-      replacements(system.simulatedModules, folder);
+      replacements(simulatedModulesOf(system), folder);
       prepareModule(system, folder);
       const world = new ProgramWorld({ plan, system, folder, loadSystem: async () => system });
       world.checkCommands();
@@ -225,7 +229,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
       };
       if (name === 'container')
         return await (await import('./image-world.ts')).makeImageWorld(options, say);
-      if (name !== 'running' || found.system.module !== undefined)
+      if (name !== 'running' || found.system.nodes.kind === 'module')
         requireFit(path, found.system, name);
       if (name === 'process') return new ProcessWorld(options);
       if (name === 'namespace') return new NamespaceWorld(options);
@@ -256,12 +260,10 @@ export const fileSource: PlanSource = {
   },
 };
 
-const isInContainers = ({ image, compose }: System): boolean => (image ?? compose) !== undefined;
-
-function whyNotIn({ uses = {}, library, module }: System, world: WorldName): string | undefined {
-  if (module !== undefined && (world === 'container' || world === 'running'))
+function whyNotIn({ uses = {}, client, nodes }: System, world: WorldName): string | undefined {
+  if (nodes.kind === 'module' && (world === 'container' || world === 'running'))
     return 'Its nodes are modules, which Umpire starts as processes of this host.';
-  if (world === 'simulation' && library?.isCommand === true)
+  if (world === 'simulation' && client.kind === 'command')
     return 'Its clients are programs of their own.';
   for (const [name, service] of Object.entries(uses)) {
     const why = service.whyNotIn?.(world);
@@ -282,7 +284,7 @@ export function requireFit(path: string, system: System, world: WorldName): void
   if (isInContainers(system) && world !== 'container') {
     throw new UsageError({
       code: 'only-in-containers',
-      what: `The system in ${path} has ${system.compose ? 'a Compose file' : 'an `image`'}, so it runs only in containers.`,
+      what: `The system in ${path} has ${system.nodes.kind === 'compose' ? 'a Compose file' : 'an `image`'}, so it runs only in containers.`,
       next: 'Use --world container.',
     });
   }

@@ -26,18 +26,19 @@ export const maelstrom: System = {
   name: 'maelstrom',
   // The harness carries all messages: nodes have no ports.
   ports: {},
-  cluster: (nodes) => ({ nodes, tickTimeMs: 100 }),
-  questions: { alive: '', mode: '', modeOf: () => 'not-serving' },
-  clockMissing: 'nodes do not report their clocks',
-  client: (options) => new ProgramClient(options),
-  *close() {},
-  errorOf(error) {
-    if (error instanceof MalformedReply) return { code: 'malformed-reply', isDefinite: false };
-    if (!(error instanceof RpcError)) return undefined;
-    const isDefinite = errorKinds.find(({ code }) => code === error.code)?.isDefinite ?? false;
-    return { code: errorNameOf(error.code), isDefinite };
+  nodes: {
+    kind: 'own-world',
+    clock: { kind: 'unreadable', why: 'nodes do not report their clocks' },
   },
-  causes: [replies],
-  checkers: [],
-  goals: [],
+  client: {
+    kind: 'core',
+    open: (options) => new ProgramClient(options),
+    errorOf(error) {
+      if (error instanceof MalformedReply) return { code: 'malformed-reply', isDefinite: false };
+      if (!(error instanceof RpcError)) return undefined;
+      const isDefinite = errorKinds.find(({ code }) => code === error.code)?.isDefinite ?? false;
+      return { code: errorNameOf(error.code), isDefinite };
+    },
+  },
+  observers: [{ kind: 'checks', causes: [replies] }],
 };

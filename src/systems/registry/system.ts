@@ -1,8 +1,10 @@
 /** The AP service registry as a system under test. */
 
 import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
-import type { AnsweringSystem, System } from '../../harness/interfaces/system.ts';
+import type { MakeNodeProgram } from '../../harness/interfaces/nodes.ts';
+import type { CoreSystem, System } from '../../harness/interfaces/system.ts';
 import type { ClusterSpec } from '../../harness/plan/plan.ts';
+import { plainCluster } from '../../harness/plan/plan.ts';
 import {
   type RegistryConfig,
   type Repair,
@@ -27,60 +29,67 @@ const REAL_SPEED = 30;
 const PROBE = 'GET / HTTP/1.0\r\n\r\n';
 
 /** The AP service registry as a system under test. */
-export const registry: AnsweringSystem = {
+export const registry: CoreSystem = {
   name: 'registry',
   ports: { client: 8761, peer: 8762 },
-  cluster: (nodes, prng): RegistryCluster => ({
-    nodes,
-    tickTimeMs: 100,
-    speed: prng === undefined ? REAL_SPEED : 1,
-    hints: 1,
-    heartbeats: 1,
-    read: 0,
-  }),
-  configure: configOf,
-  makeServer: (config: RegistryConfig) => new RegistryServer(config),
-  questions: {
+  nodes: {
+    kind: 'cores',
+    clock: { kind: 'unreadable', why: 'the registry does not report its clock' },
+    configure: configOf,
+    makeServer: (config: RegistryConfig) => new RegistryServer(config),
+  },
+  client: {
+    kind: 'core',
+    open: (options, _, { speed = 1 }) => new RegistryClient(options, timingsAt(speed).renewalMs),
+    errorOf(error) {
+      if (!(error instanceof RegistryError)) return undefined;
+      const { status } = error;
+      if (status === undefined) return { code: 'NoAnswer', isDefinite: false };
+      return { code: `Status${status}`, isDefinite: status >= 400 && status < 500 };
+    },
+    unansweredErrors: ['NoAnswer'],
+  },
+  roles: {
+    kind: 'text',
     alive: PROBE,
     mode: PROBE,
     modeOf: (answer) => (answer.startsWith('HTTP/1.1 200') ? 'equal' : 'unreachable'),
   },
-  linkProbe: { port: 'peer', bytes: new TextEncoder().encode(PROBE) },
-  awaitsProxies: true,
-  clockMissing: 'the registry does not report its clock',
-  client: (options, _, { speed = 1 }) => new RegistryClient(options, timingsAt(speed).renewalMs),
-  *close() {},
-  errorOf(error) {
-    if (!(error instanceof RegistryError)) return undefined;
-    const { status } = error;
-    if (status === undefined) return { code: 'NoAnswer', isDefinite: false };
-    return { code: `Status${status}`, isDefinite: status >= 400 && status < 500 };
+  linkProbe: { port: 'peer', bytes: new TextEncoder().encode(PROBE), awaitsProxies: true },
+  observers: [],
+  planner: {
+    cluster: (nodes, prng): RegistryCluster => ({
+      ...plainCluster(nodes),
+      speed: prng === undefined ? REAL_SPEED : 1,
+      hints: 1,
+      heartbeats: 1,
+      read: 0,
+    }),
   },
-  unansweredErrors: ['NoAnswer'],
-  causes: [],
-  checkers: [],
-  goals: [],
 };
 
-/** The registry's servers as processes; `serverFile` is the bundle of `main.ts`. */
-export function registryProcesses(serverFile: string): System {
-  return {
-    ...registry,
-    program(self, all, cluster) {
-      const { host, port, peerPort, peers, repairs } = configOf(self, all, cluster);
-      return {
-        command: [
-          process.execPath,
-          serverFile,
-          ...['--host', host, '--port', `${port}`, '--peer-port', `${peerPort}`],
-          ...['--speed', `${cluster.speed}`, '--repair', repairs.join() || 'none'],
-          ...peers.flatMap((peer) => ['--peer', `http://${peer.host}:${peer.port}${peer.path}`]),
-        ],
-        environment: { UMPIRE_PARENT_PIPE: '1', UMPIRE_DIAL_MAP: 'dial-map.json' },
-        files: { 'dial-map.json': JSON.stringify(dialMapOf(self, all)) },
-      };
-    },
+/** `serverFile` is the bundle of `main.ts`. */
+export function registryProgram(serverFile: string): MakeNodeProgram {
+  return (self, all, cluster) => {
+    const { host, port, peerPort, peers, repairs } = configOf(self, all, cluster);
+    return {
+      command: [
+        process.execPath,
+        serverFile,
+        ...['--host', host, '--port', `${port}`, '--peer-port', `${peerPort}`],
+        ...['--speed', `${cluster.speed}`, '--repair', repairs.join() || 'none'],
+        ...peers.flatMap((peer) => ['--peer', `http://${peer.host}:${peer.port}${peer.path}`]),
+      ],
+      environment: { UMPIRE_PARENT_PIPE: '1', UMPIRE_DIAL_MAP: 'dial-map.json' },
+      files: { 'dial-map.json': JSON.stringify(dialMapOf(self, all)) },
+    };
   };
+}
+
+/** The registry's servers as processes. */
+export function registryProcesses(serverFile: string): System {
+  const { clock } = registry.nodes;
+  return { ...registry, nodes: { kind: 'program', program: registryProgram(serverFile), clock } };
 }
 
 /** Peers have the true addresses of each other. This redirects them to proxies, where the world has some. */

@@ -8,6 +8,7 @@ import { messageOf } from '../../base/thrown.ts';
 import { defineSystem } from '../../harness/define/define-system.ts';
 import { systemIn } from '../../harness/define/opaque.ts';
 import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
+import { clusterFor } from '../../harness/interfaces/planner.ts';
 import type {
   HostAndPort,
   ServiceLink,
@@ -59,7 +60,7 @@ async function worldOf(
     open(): void {},
   });
   const system = systemIn(defined);
-  const options = { system, cluster: system.cluster(1), seed: `${run.seed}-${run.name}` };
+  const options = { system, cluster: clusterFor(system, 1), seed: `${run.seed}-${run.name}` };
   if (image === undefined) return new ProcessWorld(options);
   return await makeImageWorld(options, run.print, true);
 }

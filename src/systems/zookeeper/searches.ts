@@ -59,10 +59,14 @@ export const search: Workload = {
   title: 'Generated programs run, or one part runs alone and meets each fault at each step',
   system: {
     ...zookeeperNodes,
-    causes: [searchChecker],
-    checkers: [],
-    goals: [],
-    measure: (_, [check]) => ({ cases: check?.looked ?? 0 }),
+    observers: [
+      ...zookeeperNodes.observers,
+      {
+        kind: 'checks',
+        causes: [searchChecker],
+        measure: (_, [check]) => ({ cases: check?.looked ?? 0 }),
+      },
+    ],
   },
   searches: new Map<string, Search>([
     ...onSite.map(([name, one, sample, runs]): [string, Search] => [

@@ -1,10 +1,14 @@
 /** ZooKeeper as a system under test: an ensemble of this project's servers, of Apache's, or of both. */
 
+import type { TracedEvent } from '../../base/server-core.ts';
 import type { Checker } from '../../checker/checker.ts';
+import { field } from '../../checker/report.ts';
 import type { Evidence as AnyEvidence } from '../../harness/interfaces/evidence.ts';
 import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
-import type { AnsweringSystem, System } from '../../harness/interfaces/system.ts';
-import type { MakeNodeProgram } from '../../harness/interfaces/system-capabilities.ts';
+import type { MakeNodeProgram } from '../../harness/interfaces/nodes.ts';
+import type { Triggers } from '../../harness/interfaces/planner.ts';
+import type { CoreSystem, System } from '../../harness/interfaces/system.ts';
+import type { ServerFiles } from '../../harness/interfaces/world.ts';
 import { holdBack } from '../../harness/nemesis/hold-back.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
@@ -32,6 +36,7 @@ import { reconfig } from './nodes/operator/reconfig.ts';
 import { wrongLearner } from './nodes/operator/wrong-learner.ts';
 import { WithRawSockets } from './nodes/raw-sockets.ts';
 import { isDamage, tune } from './nodes/tuning.ts';
+import { drawEnd } from './scenarios/ending.ts';
 import { features } from './scenarios/features.ts';
 import { traits } from './traits.ts';
 
@@ -50,119 +55,145 @@ export function serversOf({ system = 'umpire' }: Pick<Plan, 'system'>): SystemNa
   );
 }
 
+const triggers: Triggers = {
+  frequent: [
+    'ProposalSent',
+    'ProposalReceived',
+    'TxnFlushed',
+    'ProposalCommitted',
+    'SnapshotTaken',
+    'SessionCreated',
+  ],
+  // These events happen only while a server or an ensemble recovers from an earlier fault.
+  rare: [
+    'Recovered',
+    'EpochProposed',
+    'AcceptedEpochSaved',
+    'CurrentEpochSaved',
+    'SyncChosen',
+    'SyncReceived',
+    'NewLeaderReceived',
+    'NewLeaderAcked',
+    'LeaderEstablished',
+    'LearnerActivated',
+  ],
+  scripted: ['Truncated', 'SnapshotInstalled', 'AckReceived', 'CommitReceived', 'MembersActivated'],
+};
+
+/** The logs of Apache's servers. The steps have the names that our own servers report. */
+const loggedSteps: Readonly<Record<string, string>> = {
+  'Synchronizing with Learner': 'SyncChosen',
+  'Getting a diff from the leader': 'SyncReceived',
+  'Getting a snapshot from leader': 'SyncReceived',
+  'Truncating log to get in sync with the leader': 'SyncReceived',
+  'Learner received NEWLEADER': 'NewLeaderReceived',
+  'Learner received UPTODATE': 'LearnerActivated',
+  'Have quorum of supporters': 'LeaderEstablished',
+};
+
+/** The fields of events that name another server. Where an event has several of them, the first of this list counts. */
+const PARTNER_FIELDS = ['from', 'learner', 'leader'] as const;
+
+function partnerIn({ node, args }: TracedEvent): number | undefined {
+  for (const name of PARTNER_FIELDS) {
+    const other = field(args, name);
+    if (typeof other === 'number' && other !== node) return other;
+  }
+  return undefined;
+}
+
+function examine(evidence: AnyEvidence, files: ReadonlyMap<number, ServerFiles>): Evidence {
+  const hasChroot = evidence.plan.cluster.clientsHaveChroot === 1;
+  const purges = evidence.plan.cluster.purgeIntervalMs !== undefined;
+  const disks = new Map(
+    [...files].map(([sid, own]) => {
+      const disk = { ...readServerDisk(own), ...(purges && { kept: keptFiles(own) }) };
+      return [sid, hasChroot ? seenThrough(CHROOT, disk) : disk] as const;
+    }),
+  );
+  const foreign = [...files].filter(([sid]) => isApache(serversOf(evidence.plan), sid));
+  const exceptions = new Map(
+    foreign.map(([sid, own]) => {
+      return [sid, exceptionsIn(new TextDecoder().decode(own.get('server.log')))];
+    }),
+  );
+  return {
+    ...(evidence as Omit<Evidence, 'disks'>),
+    disks,
+    ...(isProduction(evidence.plan.cluster) && evidence.logRecords === undefined
+      ? { reports: readReports(files), setups: readSetups(files) }
+      : {}),
+    ...(exceptions.size === 0
+      ? { snapshots: () => writtenSnapshots(files, evidence.plan.faults.some(isDamage)) }
+      : { exceptions }),
+  };
+}
+
 /** A ZooKeeper ensemble as a system under test. */
-export const zookeeper: AnsweringSystem = {
+export const zookeeper: CoreSystem = {
   ...zookeeperNodes,
-  explainOutage,
-  tooShortLimit,
-  tune,
-  client(options, observed, cluster) {
-    const core = zookeeperNodes.client(options, observed, cluster);
-    return cluster.hasRawSockets === 1 ? new WithRawSockets(core, options.hosts, cluster) : core;
-  },
-  isPlannedOutage: isEpochUsedUp,
-  journal: (nowNs) => new ZooKeeperJournal(nowNs),
-  triggers: {
-    frequent: [
-      'ProposalSent',
-      'ProposalReceived',
-      'TxnFlushed',
-      'ProposalCommitted',
-      'SnapshotTaken',
-      'SessionCreated',
-    ],
-    // These events happen only while a server or an ensemble recovers from an earlier fault.
-    rare: [
-      'Recovered',
-      'EpochProposed',
-      'AcceptedEpochSaved',
-      'CurrentEpochSaved',
-      'SyncChosen',
-      'SyncReceived',
-      'NewLeaderReceived',
-      'NewLeaderAcked',
-      'LeaderEstablished',
-      'LearnerActivated',
-    ],
-    scripted: [
-      'Truncated',
-      'SnapshotInstalled',
-      'AckReceived',
-      'CommitReceived',
-      'MembersActivated',
-    ],
-  },
-  // The logs of Apache's servers. The steps have the names that our own servers report.
-  loggedSteps: {
-    'Synchronizing with Learner': 'SyncChosen',
-    'Getting a diff from the leader': 'SyncReceived',
-    'Getting a snapshot from leader': 'SyncReceived',
-    'Truncating log to get in sync with the leader': 'SyncReceived',
-    'Learner received NEWLEADER': 'NewLeaderReceived',
-    'Learner received UPTODATE': 'LearnerActivated',
-    'Have quorum of supporters': 'LeaderEstablished',
-  },
-  examine(evidence: AnyEvidence, files): Evidence {
-    const hasChroot = evidence.plan.cluster.clientsHaveChroot === 1;
-    const purges = evidence.plan.cluster.purgeIntervalMs !== undefined;
-    const disks = new Map(
-      [...files].map(([sid, own]) => {
-        const disk = { ...readServerDisk(own), ...(purges && { kept: keptFiles(own) }) };
-        return [sid, hasChroot ? seenThrough(CHROOT, disk) : disk] as const;
-      }),
-    );
-    const foreign = [...files].filter(([sid]) => isApache(serversOf(evidence.plan), sid));
-    const exceptions = new Map(
-      foreign.map(([sid, own]) => {
-        return [sid, exceptionsIn(new TextDecoder().decode(own.get('server.log')))];
-      }),
-    );
-    return {
-      ...(evidence as Omit<Evidence, 'disks'>),
-      disks,
-      ...(isProduction(evidence.plan.cluster) && evidence.logRecords === undefined
-        ? { reports: readReports(files), setups: readSetups(files) }
-        : {}),
-      ...(exceptions.size === 0
-        ? { snapshots: () => writtenSnapshots(files, evidence.plan.faults.some(isDamage)) }
-        : { exceptions }),
-    };
+  client: {
+    ...zookeeperNodes.client,
+    open(options, observed, cluster) {
+      const core = zookeeperNodes.client.open(options, observed, cluster);
+      return cluster.hasRawSockets === 1 ? new WithRawSockets(core, options.hosts, cluster) : core;
+    },
   },
   faults: [reconfig, snapshot, wrongLearner, holdBack],
-  features,
-  drill: drillOf,
-  needsMajority: true,
-  hasObservers: true,
-  readsDurableStates,
-  causes: serverCheckers as readonly Checker<Evidence>[],
-  checkers: zookeeperCheckers,
-  goals: zookeeperGoals,
-  measure: measureRun,
+  observers: [
+    ...zookeeperNodes.observers,
+    { kind: 'sessions', journal: (nowNs) => new ZooKeeperJournal(nowNs) },
+    { kind: 'events', partnerIn, isPlannedOutage: isEpochUsedUp, explainOutage, tooShortLimit },
+    { kind: 'logs', steps: loggedSteps },
+    { kind: 'durable-states', reader: readsDurableStates },
+    { kind: 'files', examine },
+    { kind: 'drill', drillOf },
+    // Most of these checkers compare the evidence of several observers.
+    {
+      kind: 'checks',
+      causes: serverCheckers as readonly Checker<Evidence>[],
+      checkers: zookeeperCheckers,
+      goals: zookeeperGoals,
+      measure: measureRun,
+    },
+  ],
+  planner: {
+    ...zookeeperNodes.planner,
+    nonVoters: (observers) => ({ observers }),
+    ending: drawEnd,
+    tune,
+    features,
+    triggers,
+  },
   traits,
 };
 
-/** This project's servers as processes; `serverFile` is the bundle that `node` runs. */
+/** `serverFile` is the bundle of this project's server, which `node` runs. */
+export function umpireProgram(serverFile: string): MakeNodeProgram {
+  return (self, all, cluster) => {
+    const dialMap = dialMapOf(self, all);
+    const hasProxies = Object.entries(dialMap).some(([address, dial]) => address !== dial);
+    return {
+      command: [process.execPath, ...HEAP_FLAGS, serverFile, 'zoo.cfg'],
+      environment: {
+        UMPIRE_TRACE: 'trace.ndjson',
+        UMPIRE_PARENT_PIPE: '1',
+        ...(hasProxies ? { UMPIRE_DIAL_MAP: 'dial-map.json' } : {}),
+      },
+      files: {
+        ...zooFiles(self, all, cluster),
+        ...(hasProxies ? { 'dial-map.json': JSON.stringify(dialMap) } : {}),
+      },
+    };
+  };
+}
+
+/** This project's servers as processes. */
 export function umpireProcesses(serverFile: string): System {
+  const program = umpireProgram(serverFile);
   return {
     ...zookeeper,
-    runsOnNode: true,
-    disk: 'strict',
-    program(self, all, cluster) {
-      const dialMap = dialMapOf(self, all);
-      const hasProxies = Object.entries(dialMap).some(([address, dial]) => address !== dial);
-      return {
-        command: [process.execPath, ...HEAP_FLAGS, serverFile, 'zoo.cfg'],
-        environment: {
-          UMPIRE_TRACE: 'trace.ndjson',
-          UMPIRE_PARENT_PIPE: '1',
-          ...(hasProxies ? { UMPIRE_DIAL_MAP: 'dial-map.json' } : {}),
-        },
-        files: {
-          ...zooFiles(self, all, cluster),
-          ...(hasProxies ? { 'dial-map.json': JSON.stringify(dialMap) } : {}),
-        },
-      };
-    },
+    nodes: { kind: 'program', program, clock: { kind: 'traced-date' }, disk: 'strict' },
   };
 }
 
@@ -178,17 +209,18 @@ export function apacheProcesses(
   system: SystemName,
   serverFile: string,
 ): System {
-  const { linkProbe: _, ...own } = umpireProcesses(serverFile);
+  const { linkProbe: _, ...unproxied } = zookeeper;
+  const ownProgram = umpireProgram(serverFile);
   return {
-    ...own,
-    disk: 'ordered',
-    clockMissing: APACHE_CLOCK_MISSING,
-    program(self, all, cluster) {
-      if (isApache(system, self.node) || own.program === undefined) {
-        const files = zooFiles(self, all, cluster);
-        return { command: [...command, 'zoo.cfg'], files };
-      }
-      return own.program(self, all, cluster);
+    ...unproxied,
+    nodes: {
+      kind: 'program',
+      clock: { kind: 'unreadable', why: APACHE_CLOCK_MISSING },
+      disk: 'ordered',
+      program(self, all, cluster) {
+        if (!isApache(system, self.node)) return ownProgram(self, all, cluster);
+        return { command: [...command, 'zoo.cfg'], files: zooFiles(self, all, cluster) };
+      },
     },
   };
 }

@@ -1,9 +1,11 @@
 /** Disk faults in a real world: they are seen from the node's side, and a node that stops for them is not accused. */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { defineSystem } from '../../../src/harness/define/define-system.ts';
+import { clusterFor } from '../../../src/harness/interfaces/planner.ts';
 import type { Injection } from '../../../src/harness/interfaces/world.ts';
 import { promised } from '../../../src/harness/support/promised.ts';
 import { ProcessWorld } from '../../../src/harness/world/process/process-world.ts';
@@ -24,7 +26,7 @@ async function startNode(script: string) {
   });
   const world = new ProcessWorld({
     system,
-    cluster: system.cluster(1),
+    cluster: clusterFor(system, 1),
     seed: '5eed',
     directory,
     diskProgram: await bundledDisk(),

@@ -25,7 +25,7 @@ export async function simulateRow(row) {
   const { timeLimitMs = 90_000, hasNoFaults = false, concurrency = 3, nodes = 3 } = row;
   const isOfSystem = (kind) =>
     !/^client|slow-disk|blackhole/.test(kind) &&
-    (workload.system.clock || !kind.startsWith('clock'));
+    (workload.system.nodes.clock.kind === 'asked' || !kind.startsWith('clock'));
   const usual = parseRunOptions({}, faultKindsOf(workload.system), true).nemesis.filter(isOfSystem);
   const plan = generatePlan({
     ...{ workload, file, seed: '1', world: 'simulation', nodes, concurrency, timeLimitMs },

@@ -3,12 +3,13 @@
 import { setImmediate } from 'node:timers/promises';
 import { now, settled, sleep, type Task } from '../../../src/base/task.ts';
 import type { Role } from '../../../src/harness/define/define-system.ts';
+import type { ClientLibrary } from '../../../src/harness/interfaces/client-driver.ts';
 import type { RealMachines } from '../../../src/harness/interfaces/machines.ts';
 import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';
 import { NO_GAPS } from '../../../src/harness/interfaces/primitives.ts';
 import type { Answer, AnswerTo, Question } from '../../../src/harness/interfaces/questions.ts';
-import type { AskMode, System } from '../../../src/harness/interfaces/system.ts';
-import type { ClientLibrary } from '../../../src/harness/interfaces/system-capabilities.ts';
+import type { AskedRoles } from '../../../src/harness/interfaces/roles.ts';
+import type { System } from '../../../src/harness/interfaces/system.ts';
 import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type {
   ClientSpec,
@@ -154,14 +155,13 @@ export class MockCluster implements World {
     if (probe === 'link')
       return { probe, state: this.#cuts.has(`${from} ${to}`) ? 'blocked' : 'open' };
     if (probe === 'process') return { probe, state: this.#stopped.get(node) ?? 'running' };
-    const ask = this.#system.questions as AskMode;
+    const { ask } = this.#system.roles as AskedRoles;
     return { probe: 'mode', mode: yield* settled(ask(nodes[node - 1] as NodeAddress, nodes)) };
   }
 
   connect(spec: ClientSpec): WorldClient {
-    const system = this.#system;
-    const library = system.library as ClientLibrary;
-    return new LibraryClient({ spec, system, library, nodes, monotonicMs: () => this.nowMs });
+    const library = this.#system.client as ClientLibrary;
+    return new LibraryClient({ spec, library, nodes, monotonicMs: () => this.nowMs });
   }
 
   stop(): Task<Remains> {

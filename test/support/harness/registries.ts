@@ -20,7 +20,7 @@ export function simulateRegistries(
   script: RegistryScript,
   more: Readonly<Record<string, number>> = {},
 ): void {
-  const drawn = registry.cluster(NODES, prngStream(SEED, 'cluster'));
+  const drawn = registry.planner.cluster(NODES, prngStream(SEED, 'cluster'));
   const plan: Plan = {
     ...experimentPlan({ system: 'registry', claim: '', nodes: NODES }, SEED),
     seed: SEED,

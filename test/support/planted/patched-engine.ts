@@ -2,6 +2,7 @@
  * Simulates plans on patched sources, without a bundle. A bundle and its cold start cost more than a second for each patch. Here
  * each file is compiled once. A patch evaluates only its own files and their importers again, so V8 keeps its compiled code.
  */
+
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -10,6 +11,7 @@ import { compileFunction, runInNewContext } from 'node:vm';
 import { transform } from 'sucrase';
 import { applyPatches, type SourcePatch } from '../../../src/build/bundle.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
+import { observersExcept } from '../../../src/harness/interfaces/observer.ts';
 import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type * as OneRun from '../../../src/harness/run/one-run.ts';
@@ -93,8 +95,8 @@ function engineIn(modules: ReadonlyMap<string, Module>): Engine & typeof OneRun 
 
 /** The checkers take half of the time of a run. Those of the harness stay, and report a server that crashes. */
 function withoutCheckers({ system, ...workload }: Workload): Workload {
-  const { examine: _, measure: __, ...rest } = system;
-  return { ...workload, checkers: [], system: { ...rest, causes: [], checkers: [], goals: [] } };
+  const observers = observersExcept(system, 'files', 'checks');
+  return { ...workload, checkers: [], system: { ...system, observers } };
 }
 
 /** The returned function throws if a run takes longer than `limitMs`. */

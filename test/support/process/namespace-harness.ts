@@ -17,7 +17,14 @@ const script = `setsid sh -c 'sleep 1000; : ${mark}' <&- >&- 2>&- & sleep 1000; 
 const world = new NamespaceWorld({
   cluster: { ...rigCluster, nodes: 2 },
   seed: '5eed',
-  system: { ...zookeeper, program: () => ({ command: ['sh', '-c', script] }) },
+  system: {
+    ...zookeeper,
+    nodes: {
+      kind: 'program',
+      clock: { kind: 'traced' },
+      program: () => ({ command: ['sh', '-c', script] }),
+    },
+  },
 });
 await promised(world.start());
 await promised(world.inject({ action: 'pause', node: 1 }));

@@ -91,34 +91,40 @@ function registerSystem({ isHasty, serverFile }: RegisterOptions): System {
     const keeper = { host, port: Number(port) };
     return { node, directory, host: clientHost, clientPort, peerPort, keeper, isHasty };
   };
+  const clock = { kind: 'unreadable', why: 'a register has no clock' } as const;
   return {
     name: 'register',
     ports: { client: 7000, peer: 7001 },
-    cluster: (nodes) => ({ nodes, tickTimeMs: 100 }),
-    configure: (self, all) => configOf(self, all, '/data'),
-    makeServer: (config) => new RegisterServer(config),
-    ...(serverFile === undefined
-      ? {}
-      : {
-          program: (self, all) => ({
-            command: [process.execPath, serverFile, JSON.stringify(configOf(self, all, 'data'))],
-          }),
-        }),
-    questions: {
+    nodes:
+      serverFile === undefined
+        ? {
+            kind: 'cores',
+            clock,
+            configure: (self, all) => configOf(self, all, '/data'),
+            makeServer: (config) => new RegisterServer(config),
+          }
+        : {
+            kind: 'program',
+            clock,
+            program: (self, all) => ({
+              command: [process.execPath, serverFile, JSON.stringify(configOf(self, all, 'data'))],
+            }),
+          },
+    client: {
+      kind: 'core',
+      open: (options) =>
+        serverFile === undefined ? new LineClient(options) : new ProgramClient(options),
+      errorOf: (error) =>
+        error instanceof ConnectionLost ? { code: 'ConnectionLost', isDefinite: false } : undefined,
+    },
+    roles: {
+      kind: 'text',
       alive: 'mode\n',
       mode: 'mode\n',
       modeOf: (answer) => (answer.trim() === 'leader' ? 'leader' : 'follower'),
     },
     linkProbe: { port: 'peer', bytes: new TextEncoder().encode('probe\n') },
-    clockMissing: 'a register has no clock',
-    client: (options) =>
-      serverFile === undefined ? new LineClient(options) : new ProgramClient(options),
-    *close() {},
-    errorOf: (error) =>
-      error instanceof ConnectionLost ? { code: 'ConnectionLost', isDefinite: false } : undefined,
-    causes: [],
-    checkers: [],
-    goals: [],
+    observers: [],
   };
 }
 

@@ -150,6 +150,9 @@ export async function lockstepWith(patches: readonly SourcePatch[]) {
   const entryPoint = 'src/server/core/server.ts';
   const bundle = await bundleServer({ entryPoint, patches });
   const { Server } = (await import(pathToFileURL(bundle).href)) as typeof ServerModule;
-  const simulation = (plan) => new CoreWorld(plan, (config) => new Server(config));
-  return { ...lockstep, system: { ...lockstep.system, simulation } };
+  const simulate = (plan) => new CoreWorld(plan, (config) => new Server(config));
+  return {
+    ...lockstep,
+    system: { ...lockstep.system, nodes: { ...lockstep.system.nodes, simulate } },
+  };
 }

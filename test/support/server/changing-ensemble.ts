@@ -35,22 +35,22 @@ export class ChangingEnsemble {
   constructor({ seed, nodes, members, groups: lines = [] }: Changeable) {
     const system = {
       ...zookeeperNodes,
-      causes: [],
-      checkers: [],
-      goals: [],
-      configure: (...[self, all, cluster]: Parameters<typeof simulatedConfig>): ServerConfig => {
-        const config = simulatedConfig(self, all, cluster);
-        const servers = config.servers.filter(({ sid }) => sid <= members || sid === self.node);
-        const reconfig = { configFile: '/data/zoo.cfg', minVoters: 1 };
-        const own = self.node > members && lines.length > 0 ? [`group.9=${self.node}`] : [];
-        const groups = parseQuorumGroups(parseProperties([...lines, ...own].join('\n')), servers);
-        return {
-          ...config,
-          servers,
-          ...(groups && { groups }),
-          reconfig,
-          superDigest: SUPER_DIGEST,
-        };
+      nodes: {
+        ...zookeeperNodes.nodes,
+        configure: (...[self, all, cluster]: Parameters<typeof simulatedConfig>): ServerConfig => {
+          const config = simulatedConfig(self, all, cluster);
+          const servers = config.servers.filter(({ sid }) => sid <= members || sid === self.node);
+          const reconfig = { configFile: '/data/zoo.cfg', minVoters: 1 };
+          const own = self.node > members && lines.length > 0 ? [`group.9=${self.node}`] : [];
+          const groups = parseQuorumGroups(parseProperties([...lines, ...own].join('\n')), servers);
+          return {
+            ...config,
+            servers,
+            ...(groups && { groups }),
+            reconfig,
+            superDigest: SUPER_DIGEST,
+          };
+        },
       },
     };
     this.world = new SimulationWorld({ plan: planOf(seed, nodes), system });

@@ -23,10 +23,17 @@ type Figures = Record<'start' | 'cut' | 'proof' | 'stop', number>;
 
 async function measure(nodes: number): Promise<Figures> {
   const world = new NamespaceWorld({
-    cluster: zookeeper.cluster(nodes),
+    cluster: zookeeper.planner.cluster(nodes),
     seed: '5eed',
     // Servers take as long as they like. Here only the world counts.
-    system: { ...zookeeper, program: () => ({ command: ['sleep', '60'] }) },
+    system: {
+      ...zookeeper,
+      nodes: {
+        kind: 'program',
+        clock: { kind: 'traced' },
+        program: () => ({ command: ['sleep', '60'] }),
+      },
+    },
   });
   const timed = async (task: Task<unknown>): Promise<number> => {
     const startMs = performance.now();

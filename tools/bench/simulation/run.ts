@@ -23,8 +23,11 @@ const CLIENTS = 4;
 const settings = { now: () => Date.now(), commit: null };
 
 function withoutConformance({ system, ...workload }: Workload): Workload {
-  const checkers = system.checkers.filter(({ name }) => name !== 'conformance');
-  return { ...workload, system: { ...system, checkers } };
+  const observers = system.observers.map(({ checkers = [], ...observer }) => ({
+    ...observer,
+    checkers: checkers.filter(({ name }) => name !== 'conformance'),
+  }));
+  return { ...workload, system: { ...system, observers } };
 }
 
 const simulate = (plan: Plan, workload: Workload): number =>

@@ -150,11 +150,14 @@ function requestOf(
   };
   const running = parseRunning(options, file === undefined);
   const composed =
-    file && systemsOf(file, request.workloads).find(({ compose }) => compose)?.compose;
+    file &&
+    systemsOf(file, request.workloads)
+      .map(({ nodes }) => nodes)
+      .find((nodes) => nodes.kind === 'compose');
   const hasPhases =
     (options.nemesis ?? options.faultLength ?? options.nemesisInterval) === undefined;
   if (running === undefined)
-    return { ...(composed && { nodes: composed.nodes.length }), ...request, hasPhases };
+    return { ...(composed && { nodes: composed.services.length }), ...request, hasPhases };
   const { commands, nodes } = running;
   // Faults that take the whole cluster down have to be asked for.
   const gentle = ['kill', 'pause'].filter((name) => Object.hasOwn(commands, name));

@@ -103,12 +103,13 @@ export class ContainerWorld extends RealWorld {
 
   protected override environment(): Readonly<Record<string, string>> {
     const { host, system } = this.#containerOptions;
-    if (system.image !== undefined) return { image: system.image };
-    if (system.compose !== undefined)
+    const { nodes } = system;
+    if (nodes.kind === 'image') return { image: nodes.image };
+    if (nodes.kind === 'compose')
       return {
-        'compose file': system.compose.file,
+        'compose file': nodes.file,
         ...host.environment,
-        servers: system.compose.nodes.map((name, index) => `${index + 1}: ${name}`).join(', '),
+        servers: nodes.services.map((name, index) => `${index + 1}: ${name}`).join(', '),
       };
     if (this.tap === undefined) return super.environment();
     const ports = Object.keys(system.ports);

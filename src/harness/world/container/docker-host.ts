@@ -11,7 +11,9 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
+import { observerOf } from '../../interfaces/observer.ts';
 import type { Support } from '../../interfaces/primitives.ts';
+import { rolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
 import { allEnded } from '../../support/all-ended.ts';
 import { ownerOf } from '../../support/process-owner.ts';
@@ -218,10 +220,11 @@ class Run {
   async launch(request: LaunchRequest, findings: Findings): Promise<Launched> {
     const { cluster, held } = request;
     const { system, compose, morePorts } = this.#options;
-    const { ports, linkProbe, decodeWire } = system;
+    const { ports, linkProbe } = system;
+    const decodeWire = observerOf(system, 'wires')?.decode;
     const [[, clientPort] = ['', 0], ...peerPorts] = Object.entries(ports);
     const numbers = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
-    const isOfUser = (system.image ?? compose) !== undefined;
+    const isOfUser = system.nodes.kind === 'image' || compose !== undefined;
     if (isOfUser)
       this.#reclaim = () => reclaim(request.directory, findings.access, this.#helper('files'));
     const started = await (compose
@@ -315,13 +318,13 @@ class Run {
     access: MountAccess,
   ): ServerContainer {
     const { engine, serverOf, system, clockMissing } = this.#options;
-    const { ports, questions } = system;
+    const { ports } = system;
     const server = serverOf(node);
     const own = peers.find((peer) => peer.node === node) as NodeAddress;
     return new ServerContainer({
       docker: engine.docker,
       adoption: this.#project?.adoptionOf(node),
-      questions,
+      roles: rolesOf(system),
       node,
       directory: join(directory, `server-${node}`),
       access,

@@ -10,8 +10,8 @@ import type Docker from 'dockerode';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
-import type { System } from '../../interfaces/system.ts';
-import type { MakeNodeProgram } from '../../interfaces/system-capabilities.ts';
+import type { MakeNodeProgram } from '../../interfaces/nodes.ts';
+import type { Roles } from '../../interfaces/roles.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { ASSERTIONS } from '../real/assertion-files.ts';
 import type { ClockSetting, FakeClock } from '../real/clock-fault.ts';
@@ -66,7 +66,7 @@ export interface ServerContainerOptions {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly starts: NodeStarts;
-  readonly questions: System['questions'];
+  readonly roles: Roles;
   readonly access: MountAccess;
   readonly hasFakeClock: boolean;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
@@ -237,27 +237,27 @@ export class ServerContainer implements RealServer {
    * silent. A server that answers no text is judged by the state of its container.
    */
   probeProcess(done: (state: ProcessState) => void): void {
-    const { questions } = this.#options;
-    if (typeof questions === 'function') {
+    const { roles } = this.#options;
+    if (roles.kind !== 'text') {
       containerState(this.#container()).then(done, () => done('unknown'));
       return;
     }
     const states = { answered: 'running', silent: 'paused', refused: 'dead' } as const;
-    this.#ask(questions.mode).then(
+    this.#ask(roles.mode).then(
       ({ outcome }) => done(states[outcome]),
       () => done('unknown'),
     );
   }
 
   probeMode(done: (mode: Mode) => void): void {
-    const { questions } = this.#options;
+    const { roles } = this.#options;
     // The world itself calls a function.
-    if (typeof questions === 'function') {
+    if (roles.kind !== 'text') {
       done('unreachable');
       return;
     }
-    this.#ask(questions.mode).then(
-      ({ text }) => done(text === '' ? 'unreachable' : questions.modeOf(text)),
+    this.#ask(roles.mode).then(
+      ({ text }) => done(text === '' ? 'unreachable' : roles.modeOf(text)),
       () => done('unreachable'),
     );
   }

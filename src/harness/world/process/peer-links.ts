@@ -49,7 +49,7 @@ export class PeerLinks implements PeerNetwork {
         if (to === from) continue;
         for (const name of names) {
           const proxy = new LinkProxy(ports[name] as number, {
-            announces: system.awaitsProxies === true,
+            announces: system.linkProbe?.awaitsProxies === true,
             probeBytes: system.linkProbe?.bytes,
             ...(tap === undefined ? {} : { tap: () => tap.connection(name, from, to) }),
           });

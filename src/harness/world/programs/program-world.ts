@@ -2,11 +2,12 @@
 
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { required } from '../../../base/assert.ts';
 import { now, type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Fingerprint, ProgramMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
-import type { NodeProgram } from '../../interfaces/node-program.ts';
+import { diskRulesOf, programOf } from '../../interfaces/nodes.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
 import type { Links, Retransmissions } from '../../interfaces/questions.ts';
 import type { System } from '../../interfaces/system.ts';
@@ -115,8 +116,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       tracer?.follow(machine, index + 1, `node ${index + 1}`);
     const test = clients.startResident(process.cwd());
     this.#test = new TestProcess(test, system, () => this.#addresses);
-    if (system.module === undefined) return;
-    const file = realpathSync(resolve(options.folder ?? '.', system.module));
+    if (system.nodes.kind !== 'module') return;
+    const file = realpathSync(resolve(options.folder ?? '.', system.nodes.module));
     this.#modules = this.#computers.map((computer) => new SimulatedModule(file, computer, test));
     this.#addresses = this.#addresses.map((address, index) => ({
       ...address,
@@ -175,7 +176,11 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   protected override *missingAgreement(): Task<string | undefined> {
     const missing = yield* until<string | undefined>((done) => this.#test.askReady(done));
     // As on the disks of the real worlds, the files of the first start have been written back by now.
-    if (missing === undefined && !this.#isInstalled && this.#options.system.disk !== 'strict') {
+    if (
+      missing === undefined &&
+      !this.#isInstalled &&
+      diskRulesOf(this.#options.system) !== 'strict'
+    ) {
       this.#isInstalled = true;
       for (const { files } of this.#computers) files.flushAll();
     }
@@ -353,7 +358,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   #addComputer(node: number, names: Pick<ComputerOptions, 'name' | 'hostname'>): Computer {
     return new Computer(this.#site, {
       ...names,
-      disk: this.#options.system.disk,
+      disk: diskRulesOf(this.#options.system),
       print: (line) => this.emit('output', { node, line }),
       onExit: (exit) => {
         const output = this.#lastLines(node).slice(-30);
@@ -372,8 +377,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
 
   /** Throws if a command is not that of a Node program. With `uses` the commands are known only in the run. */
   checkCommands(): void {
-    const { uses, module } = this.#options.system;
-    if ((uses ?? module) !== undefined) return;
+    const { uses, nodes } = this.#options.system;
+    if (uses !== undefined || nodes.kind === 'module') return;
     for (const { node } of this.#addresses) launchOf(this.#startsOf(node).first);
   }
 
@@ -382,9 +387,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     if (known !== undefined) return known;
     const { system, plan } = this.#options;
     const self = this.#addresses[node - 1] as NodeAddress;
-    const starts = new NodeStarts(
-      (start) => system.program?.(self, this.#addresses, plan.cluster, start) as NodeProgram,
-    );
+    const program = required(programOf(system), 'the program of the nodes');
+    const starts = new NodeStarts((start) => program(self, this.#addresses, plan.cluster, start));
     this.#starts.set(node, starts);
     this.#computer(node).install(starts.first.files);
     return starts;

@@ -1,12 +1,14 @@
 /** The guest that evaluates the test file anew for a run. As in the real worlds, all clients and `role` share one process. */
+
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { inspect } from 'node:util';
+import { assert } from '../../../base/assert.ts';
 import { type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
+import { askedRolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
-import type { ClientLibrary } from '../../interfaces/system-capabilities.ts';
 import type { ClientSpec, Mode, ProbeResult, WorldClient } from '../../interfaces/world.ts';
 import { WorldError } from '../../interfaces/world-error.ts';
 import { LibraryClient } from '../real/library-client.ts';
@@ -75,11 +77,11 @@ export class TestProcess {
   }
 
   askMode(node: number, done: (result: ProbeResult) => void): void {
-    const { questions, failover, module } = this.#system;
+    const roles = askedRolesOf(this.#system);
     const nodes = this.#nodes();
     const question =
-      typeof questions === 'function' && (failover?.hasRoles !== false || module !== undefined)
-        ? questions
+      roles !== undefined && (roles.kind === 'reported' || this.#system.nodes.kind === 'module')
+        ? roles.ask
         : acceptsConnections;
     ask(
       this.#guest,
@@ -93,7 +95,7 @@ export class TestProcess {
   }
 
   *bootstrap(): Task<boolean> {
-    const question = () => this.#system.bootstrap?.(this.#nodes()) ?? true;
+    const question = () => askedRolesOf(this.#system)?.bootstrap?.(this.#nodes()) ?? true;
     const answer = yield* until<Answer<boolean>>((done) =>
       ask(this.#guest, LOAD_MS, question, done),
     );
@@ -105,7 +107,7 @@ export class TestProcess {
     ask(
       this.#guest,
       READY_MS,
-      () => this.#system.isReady?.(this.#nodes()) ?? true,
+      () => askedRolesOf(this.#system)?.isReady?.(this.#nodes()) ?? true,
       (answer) => {
         if ('error' in answer) done(`isReady() failed: ${messageOf(answer.error)}`);
         else done(answer.value ? undefined : 'isReady() is still false');
@@ -116,10 +118,11 @@ export class TestProcess {
   connect(spec: ClientSpec): WorldClient {
     const guest = this.#guest;
     const { queue } = guest.site;
+    const library = this.#system.client;
+    assert(library.kind !== 'core', 'simulated programs have a client library');
     const client = new LibraryClient({
       spec,
-      system: this.#system,
-      library: this.#system.library as ClientLibrary,
+      library,
       nodes: this.#nodes(),
       monotonicMs: () => Math.floor(queue.nowUs / 1000),
     });

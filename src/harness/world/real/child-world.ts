@@ -2,6 +2,7 @@
 
 import { join, resolve } from 'node:path';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
+import { moduleOf, programOf } from '../../interfaces/nodes.ts';
 import type { Support } from '../../interfaces/primitives.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
@@ -20,11 +21,13 @@ const NO_FAKETIME = 'libfaketime is not installed (apt-get install faketime)';
 
 /** The primitives of child processes, whatever their network is. */
 export function childSupport(system: System): Support {
-  const canFake = system.runsOnNode === true || faketimeLibrary !== undefined;
+  const { clock } = system.nodes;
+  const canFake = clock.kind === 'traced-date' || faketimeLibrary !== undefined;
+  const fakingGap = canFake ? undefined : NO_FAKETIME;
   return {
     kill: {},
     pause: {},
-    'set-clock': { gap: system.clockMissing ?? (canFake ? undefined : NO_FAKETIME) },
+    'set-clock': { gap: clock.kind === 'unreadable' ? clock.why : fakingGap },
     ...diskSupport(whyNoMount()),
     ...clientSupport(system),
   };
@@ -66,7 +69,8 @@ export abstract class ChildWorld extends RealWorld {
   /** Makes the directories and files of all nodes. They do not run yet. */
   protected makeServers(placements: readonly Placement[]): readonly ServerProcess[] {
     const { cluster, system, folder = '.', nodeCommand = [process.execPath] } = this.options;
-    const { program, module } = system;
+    const program = programOf(system);
+    const module = moduleOf(system);
     if (program === undefined) {
       throw new HarnessError(
         'no-program',

@@ -5,9 +5,8 @@
 
 import { messageOf } from '../../../base/thrown.ts';
 import type { ClientCall, Program, ProgramOutcome, SessionView } from '../../../program/program.ts';
+import type { ClientLibrary, ClientSite } from '../../interfaces/client-driver.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
-import type { System } from '../../interfaces/system.ts';
-import type { ClientLibrary, ClientSite } from '../../interfaces/system-capabilities.ts';
 import type { ClientSpec, WorldClient } from '../../interfaces/world.ts';
 
 /**
@@ -18,7 +17,6 @@ export const RECONNECT_MS = 200;
 
 export interface LibraryClientOptions {
   readonly spec: ClientSpec;
-  readonly system: Pick<System, 'errorOf'>;
   readonly library: ClientLibrary;
   readonly nodes: readonly NodeAddress[];
   readonly site?: ClientSite;
@@ -79,7 +77,7 @@ export class LibraryClient implements WorldClient {
     this.#isDropped = true;
     const { library } = this.#options;
     // Closes also what is still being opened. Its errors concern no operation.
-    this.#opening?.then((connection) => library.close(connection)).catch(() => {});
+    this.#opening?.then((connection) => library.close?.(connection)).catch(() => {});
   }
 
   async #drive(program: Program<unknown>, isOver: () => boolean): Promise<ProgramOutcome> {
@@ -131,7 +129,7 @@ export class LibraryClient implements WorldClient {
       return await operation(this.#connection);
     } catch (error) {
       // After a refusal the connection is as good as before.
-      this.#hasFailed = this.#options.system.errorOf(error)?.isDefinite !== true;
+      this.#hasFailed = this.#options.library.errorOf(error)?.isDefinite !== true;
       throw error;
     }
   }

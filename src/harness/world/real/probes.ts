@@ -4,7 +4,7 @@
  */
 import { connect, type Socket } from 'node:net';
 import type { TracedEvent } from '../../../base/server-core.ts';
-import type { TextQuestions } from '../../interfaces/system.ts';
+import type { TextQuestions } from '../../interfaces/roles.ts';
 import type { Mode, ProbeResult } from '../../interfaces/world.ts';
 import type { LinkProxy } from './link-proxy.ts';
 

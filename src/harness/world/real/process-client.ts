@@ -13,7 +13,8 @@ import type {
   SessionView,
 } from '../../../program/program.ts';
 import { SocketDriver } from '../../../program/socket-driver.ts';
-import type { ClientCore, System } from '../../interfaces/system.ts';
+import { type ClientCore, coreDriverOf } from '../../interfaces/client-driver.ts';
+import type { System } from '../../interfaces/system.ts';
 import type { ClientSpec } from '../../interfaces/world.ts';
 import type { WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
@@ -137,7 +138,7 @@ export class ProcessClient implements PausableClient {
     const { seed, spec } = options;
     const { sessionTimeoutMs, label } = spec;
     const clientOptions = { hosts, sessionTimeoutMs, seed: `${seed}/${label}` };
-    const core = options.system.client(clientOptions, spec.observed, options.cluster);
+    const core = coreDriverOf(options.system).open(clientOptions, spec.observed, options.cluster);
     const handlers = {
       programEnded: (program: ProgramId, outcome: ProgramOutcome) => this.#settle(program, outcome),
       sessionChanged: () => {},

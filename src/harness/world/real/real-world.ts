@@ -24,8 +24,11 @@ import { settled, sleep, type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Host } from '../../../program/program.ts';
 import { BreaksByNode } from '../../interfaces/breaks.ts';
+import { type ClientSite, usesLibrary } from '../../interfaces/client-driver.ts';
 import type { RealMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
+import { diskRulesOf } from '../../interfaces/nodes.ts';
+import { observerOf } from '../../interfaces/observer.ts';
 import {
   gapIn,
   type Primitive,
@@ -35,8 +38,8 @@ import {
   type Support,
 } from '../../interfaces/primitives.ts';
 import type { Links, Retransmissions } from '../../interfaces/questions.ts';
+import { askedRolesOf, rolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
-import type { ClientSite } from '../../interfaces/system-capabilities.ts';
 import type { UsedServices } from '../../interfaces/used-services.ts';
 import type {
   ClientSpec,
@@ -141,9 +144,10 @@ const READY_MS = 30_000;
 const CLOCK_PROBE_HEARTBEATS = 4;
 
 /** The primitives of clients in the harness's process. A client library keeps its own clock and timers. */
-export function clientSupport({ library }: Pick<System, 'library'>): Support {
-  const gap =
-    library && 'the harness cannot stop the clients of this system, or change their clocks';
+export function clientSupport(system: System): Support {
+  const gap = usesLibrary(system)
+    ? 'the harness cannot stop the clients of this system, or change their clocks'
+    : undefined;
   return { 'client-pause': { gap }, 'client-clock': { gap } };
 }
 
@@ -197,12 +201,13 @@ export abstract class RealWorld extends BaseWorld implements World {
   constructor(options: RealWorldOptions, isTappedWhole = false) {
     super();
     this.#options = options;
-    const { ports, decodeWire } = options.system;
+    const { ports } = options.system;
+    const decodeWire = observerOf(options.system, 'wires')?.decode;
     const links = Object.keys(ports).slice(0, isTappedWhole ? undefined : 1);
     if (options.cluster.holdsMessages === 1) this.held = new RelayedNetwork();
     else if (decodeWire !== undefined)
       this.tap = new WireTap(links, () => this.nowNs(), decodeWire);
-    if (options.system.library !== undefined) {
+    if (usesLibrary(options.system)) {
       for (const event of UNHANDLED) process.on(event, this.#unhandled);
     }
     if (options.directory !== undefined) mkdirSync(options.directory, { recursive: true });
@@ -248,7 +253,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   async #prepareGates(ensemble: Ensemble): Promise<Ensemble> {
     const { cutsClients, breaksConnections, keepsClientPorts } = this.#options.cluster;
     const { clients, breaks } = ensemble.network ?? {};
-    const isOfUser = this.#options.system.library !== undefined;
+    const isOfUser = usesLibrary(this.#options.system);
     // The filter also shows which links are used, which matters only for a user's system.
     if (breaksConnections === 1 || (isOfUser && gapIn(this.primitives, 'break') === undefined))
       await breaks?.prepare?.();
@@ -305,7 +310,7 @@ export abstract class RealWorld extends BaseWorld implements World {
       inject: (injection: LifeInjection, done: Done) => this.#changeLife(injection, done),
       note: (text: string) => log.add(`INFO umpire: ${text}`),
     }));
-    await this.#disks.open(users, { seed, rules: system.disk ?? 'ordered', program });
+    await this.#disks.open(users, { seed, rules: diskRulesOf(system) ?? 'ordered', program });
     return ensemble;
   }
 
@@ -317,7 +322,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   #start(done: Done): void {
-    if (this.#options.system.library !== undefined) Reflect.set(process, SINK, this.#sink);
+    if (usesLibrary(this.#options.system)) Reflect.set(process, SINK, this.#sink);
     this.#preparing = this.prepare()
       .then((ensemble) => this.#prepareGates(ensemble))
       .then((ensemble) => this.#prepareDisks(ensemble));
@@ -348,8 +353,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   connect(spec: ClientSpec): WorldClient {
-    const { system } = this.#options;
-    const { library } = system;
+    const driver = this.#options.system.client;
     const monotonicMs = (): number => this.nowNs() / 1e6;
     const nodes = this.nodes.map((node) => this.#gates?.inFrontOf(node) ?? node);
     const name = spec.id < 0 ? 'setup' : `client ${spec.id}`;
@@ -365,9 +369,9 @@ export abstract class RealWorld extends BaseWorld implements World {
       problem: (text) => this.emit('problem', text),
     };
     const client =
-      library === undefined
+      driver.kind === 'core'
         ? this.#clientWithCore(spec, monotonicMs)
-        : new LibraryClient({ spec, system, library, nodes, monotonicMs, site });
+        : new LibraryClient({ spec, library: driver, nodes, monotonicMs, site });
     this.#clients.add(client);
     return client;
   }
@@ -410,11 +414,11 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   async #readVersions(): Promise<void> {
-    const { questions } = this.#options.system;
-    if (typeof questions === 'function' || questions.versionOf === undefined) return;
+    const roles = rolesOf(this.#options.system);
+    if (roles.kind !== 'text' || roles.versionOf === undefined) return;
     for (const { server } of this.#peers.values()) {
       const { node, clientHost, clientPort } = server;
-      const version = questions.versionOf(await askText(clientHost, clientPort, questions.mode));
+      const version = roles.versionOf(await askText(clientHost, clientPort, roles.mode));
       if (version !== undefined) this.#versions.set(node, version);
     }
   }
@@ -422,7 +426,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   *#bootstrap(): Task<boolean> {
     const { system } = this.#options;
     try {
-      return yield* settled(Promise.resolve(system.bootstrap?.(this.nodes) ?? true));
+      return yield* settled(Promise.resolve(askedRolesOf(system)?.bootstrap?.(this.nodes) ?? true));
     } catch (cause) {
       throw new WorldError(messageOf(cause), { cause });
     }
@@ -430,7 +434,8 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   protected override *missingAgreement(): Task<string | undefined> {
     const { system } = this.#options;
-    const asked = system.isReady?.(this.nodes) ?? this.#readVersions().then(() => true);
+    const asked =
+      askedRolesOf(system)?.isReady?.(this.nodes) ?? this.#readVersions().then(() => true);
     const installed = Promise.resolve(asked).then(async (isReady) => {
       if (isReady) await this.#disks.installed();
       return isReady;
@@ -580,12 +585,12 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   protected probeMode(node: number, finish: (result: ProbeResult) => void): void {
-    const { questions } = this.#options.system;
-    if (typeof questions !== 'function') {
+    const roles = rolesOf(this.#options.system);
+    if (roles.kind === 'text') {
       this.#peer(node).server.probeMode((mode) => finish({ probe: 'mode', mode }));
       return;
     }
-    inTime(questions(this.#address(node), this.nodes), ASK_MS).then(
+    inTime(roles.ask(this.#address(node), this.nodes), ASK_MS).then(
       (answer) => finish(modeResultOf(answer)),
       (error: unknown) => finish({ probe: 'mode', mode: 'not-serving', why: messageOf(error) }),
     );
@@ -593,7 +598,7 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   /** Only a user's system is examined. A packet filter sees the links only on a host where it can break connections. */
   protected override *usedLinks(): Task<Links | undefined> {
-    if (this.#options.system.library === undefined) return undefined;
+    if (!usesLibrary(this.#options.system)) return undefined;
     const network = this.#network;
     const isBlind = network?.breaks !== undefined && gapIn(this.primitives, 'break') !== undefined;
     const asked = isBlind ? undefined : network?.usedLinks?.();
@@ -602,7 +607,9 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   /** Only a user's system is examined. The checkers of other systems have their own rules for silent connections. */
   protected override *retransmissions(): Task<Retransmissions> {
-    const asked = this.#options.system.library && this.#network?.retransmissions?.();
+    const asked = usesLibrary(this.#options.system)
+      ? this.#network?.retransmissions?.()
+      : undefined;
     if (asked === undefined) return new Map();
     const counts = yield* this.#examine(
       'the connections could not be examined after a heal',
@@ -703,9 +710,10 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   #leaveFilesIn(folder: string): void {
     this.#servicesFolder = join(folder, SERVICES);
-    const { examine, compose } = this.#options.system;
+    const { system } = this.#options;
     // The nodes of a Compose file keep their files in volumes.
-    if (examine === undefined && compose === undefined) this.#filesFolder = folder;
+    if (observerOf(system, 'files') === undefined && system.nodes.kind !== 'compose')
+      this.#filesFolder = folder;
   }
 
   #leaveFiles(): void {
@@ -736,7 +744,7 @@ export abstract class RealWorld extends BaseWorld implements World {
     for (const { tail } of this.#peers.values()) tail.close();
     for (const { node, dataDir, log } of servers) {
       // A database may have written gigabytes that no checker reads.
-      const isRead = this.#options.system.examine !== undefined;
+      const isRead = observerOf(this.#options.system, 'files') !== undefined;
       const own = isRead ? readFiles(dataDir) : new Map<string, Uint8Array>();
       if (existsSync(log.path)) own.set('server.log', new Uint8Array(readFileSync(log.path)));
       files.set(node, own);
@@ -753,7 +761,7 @@ export abstract class RealWorld extends BaseWorld implements World {
     this.#peers.set(node, { server, tail, firstEvent: undefined, lastEvent: undefined });
     const assertions = join(dirname(server.dataDir), ASSERTIONS);
     this.#assertions.follow(assertions, node);
-    const steps = Object.entries(this.#options.system.loggedSteps ?? {});
+    const steps = Object.entries(observerOf(this.#options.system, 'logs')?.steps ?? {});
     server.log.onLine = (line) => {
       this.#print(node, line);
       const act = steps.find(([text]) => line.includes(text))?.[1];
@@ -807,9 +815,9 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   #probeClock(peer: Peer, done: (result: ProbeResult) => void): void {
-    const { clock } = this.#options.system;
-    if (clock !== undefined) {
-      inTime(clock(this.#address(peer.server.node)), ASK_MS).then(
+    const { clock } = this.#options.system.nodes;
+    if (clock.kind === 'asked') {
+      inTime(clock.read(this.#address(peer.server.node)), ASK_MS).then(
         (wallMs) => done(clockResult(Math.round(wallMs - Date.now()))),
         () => done(clockResult(Number.NaN)),
       );

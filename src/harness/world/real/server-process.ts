@@ -10,6 +10,7 @@ import type { Duplex } from 'node:stream';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
+import { rolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
@@ -73,10 +74,10 @@ function connect(channel: ModuleChannel, pipe: Duplex): void {
   pipe.on('error', () => {}).on('close', () => channel.close());
 }
 
-function clockFor(system: System, directory: string): FakeClock | undefined {
+function clockFor({ nodes: { clock } }: System, directory: string): FakeClock | undefined {
   // Not every program bears a preloaded library, and each reading of the clock takes longer with it.
-  if (system.clockMissing !== undefined) return undefined;
-  return system.runsOnNode === true ? nodeClock(directory) : faketimeClock(directory);
+  if (clock.kind === 'unreadable') return undefined;
+  return clock.kind === 'traced-date' ? nodeClock(directory) : faketimeClock(directory);
 }
 
 export class ServerProcess implements RealServer {
@@ -244,10 +245,10 @@ export class ServerProcess implements RealServer {
 
   /** Connects directly to the client port, without a proxy. */
   probeMode(done: (mode: Mode) => void): void {
-    const { questions } = this.#options.system;
+    const roles = rolesOf(this.#options.system);
     // The world itself calls a function.
-    if (typeof questions === 'function') done('unreachable');
-    else probeMode(this.clientHost, this.clientPort, questions, done);
+    if (roles.kind !== 'text') done('unreachable');
+    else probeMode(this.clientHost, this.clientPort, roles, done);
   }
 
   #ended(code: number | null, signal: NodeJS.Signals | null): void {

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { primitiveNames, type Support } from '../../interfaces/primitives.ts';
+import { rolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
 import { HarnessError } from '../../support/harness-error.ts';
@@ -90,7 +91,7 @@ export class RunningWorld extends RealWorld {
   #nodeAt(address: NodeAddress): RunningNode {
     const { running, system } = this.#options;
     const { node, host } = address;
-    const { questions } = system;
+    const roles = rolesOf(system);
     const port = portOf(address);
     return new RunningNode({
       node,
@@ -101,18 +102,18 @@ export class RunningWorld extends RealWorld {
       answers: () => this.#answers(address),
       askMode: (done) => {
         // The world itself calls a function.
-        if (typeof questions === 'function') done('unreachable');
-        else probeMode(host, port, questions, done);
+        if (roles.kind !== 'text') done('unreachable');
+        else probeMode(host, port, roles, done);
       },
     });
   }
 
   async #answers(address: NodeAddress): Promise<boolean> {
-    const { questions } = this.#options.system;
-    if (typeof questions !== 'function') {
-      return (await askText(address.host, portOf(address), questions.alive)) !== '';
+    const roles = rolesOf(this.#options.system);
+    if (roles.kind === 'text') {
+      return (await askText(address.host, portOf(address), roles.alive)) !== '';
     }
-    return inTime(questions(address, this.nodes), ASK_MS).then(
+    return inTime(roles.ask(address, this.nodes), ASK_MS).then(
       () => true,
       () => false,
     );

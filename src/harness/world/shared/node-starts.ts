@@ -1,6 +1,6 @@
 /** Counts the starts of one node, and gives each its program. */
 import type { NodeProgram } from '../../interfaces/node-program.ts';
-import type { NodeStart } from '../../interfaces/system-capabilities.ts';
+import type { NodeStart } from '../../interfaces/nodes.ts';
 
 export class NodeStarts {
   readonly first: NodeProgram;

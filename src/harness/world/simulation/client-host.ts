@@ -10,7 +10,8 @@ import type {
   ProgramOutcome,
   SessionView,
 } from '../../../program/program.ts';
-import type { ClientCore, System } from '../../interfaces/system.ts';
+import { type ClientCore, coreDriverOf } from '../../interfaces/client-driver.ts';
+import type { System } from '../../interfaces/system.ts';
 import type { ClientSpec, Service } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import type { PausableClient } from '../shared/client-faults.ts';
@@ -53,7 +54,7 @@ export class ClientHost extends CoreHost<ClientInput, ClientEffect> implements P
     }));
     const { sessionTimeoutMs, observed } = spec;
     const seed = `${stage.streams.seed}/${spec.label}`;
-    const client = options.system.client(
+    const client = coreDriverOf(options.system).open(
       { hosts, sessionTimeoutMs, seed },
       observed,
       options.cluster,

@@ -1,5 +1,5 @@
 /** Carries out the failures and the damage of one simulated disk, and starts its node again if they have stopped it. */
-import type { DamageRules } from '../../interfaces/system-capabilities.ts';
+import type { DamageRules } from '../../interfaces/nodes.ts';
 import type { DamageKind, Injection, ServerFiles } from '../../interfaces/world.ts';
 import { chooseDamage, describeDamage } from '../disk/damage.ts';
 import type { SimulatedDisk } from './disk.ts';

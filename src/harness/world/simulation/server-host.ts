@@ -39,7 +39,7 @@ export interface ServerHostOptions {
   readonly busyMs?: number | undefined;
   /** Connections to this port wait for all others in a turn. */
   readonly clientPort?: number;
-  /** See `System.subjects`. */
+  /** See `CoreNodes.subjects`. */
   readonly subjects?: Readonly<Record<string, string>> | undefined;
   readonly onTrace: (event: TracedEvent) => void;
   readonly onLog: (line: string) => void;

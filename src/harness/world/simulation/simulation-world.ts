@@ -11,9 +11,11 @@ import type { TracedEvent } from '../../../base/server-core.ts';
 import { sleep, type Task } from '../../../base/task.ts';
 import type { CoreMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
+import type { CoreNodes, MakeServer, MembersOfSystem } from '../../interfaces/nodes.ts';
+import { observerOf } from '../../interfaces/observer.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
-import type { System, TextQuestions } from '../../interfaces/system.ts';
-import type { MakeServer } from '../../interfaces/system-capabilities.ts';
+import type { TextQuestions } from '../../interfaces/roles.ts';
+import type { System } from '../../interfaces/system.ts';
 import type {
   ClientSpec,
   DrivenWorld,
@@ -82,8 +84,6 @@ interface Node {
   lastEvent: SeenEvent | undefined;
 }
 
-type Members = NonNullable<System['members']>;
-
 interface Loss {
   isOver: boolean;
 }
@@ -116,6 +116,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
   readonly machines: CoreMachines;
   readonly #plan: Plan;
   readonly #system: System;
+  readonly #cores: CoreNodes;
   readonly #makeServer: MakeServer;
   readonly #questions: TextQuestions;
   readonly #logRecords: LogRecord[] = [];
@@ -143,13 +144,8 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
   constructor(options: SimulationOptions) {
     super();
     const { plan, system, maxEvents = MAX_EVENTS } = options;
-    const makeServer = options.makeServer ?? system.makeServer;
-    const { questions } = system;
-    if (
-      makeServer === undefined ||
-      system.configure === undefined ||
-      typeof questions === 'function'
-    ) {
+    const { nodes: cores, roles } = system;
+    if (cores.kind !== 'cores' || roles?.kind !== 'text') {
       throw new HarnessError(
         'not-simulated',
         `${system.name} has no server core that the simulation could run`,
@@ -158,8 +154,9 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
     }
     this.#plan = plan;
     this.#system = system;
-    this.#questions = questions;
-    this.#makeServer = makeServer;
+    this.#cores = cores;
+    this.#questions = roles;
+    this.#makeServer = options.makeServer ?? cores.makeServer;
     this.#clientPort = required(Object.values(system.ports)[0], 'the port for clients');
     this.#addresses = addressesOf(system, plan.cluster.nodes);
     this.#maxEvents = maxEvents;
@@ -167,9 +164,10 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
     const queue = new EventQueue();
     const { networkLatencyMs, splitPerMille, windowBytes } = plan.knobs.simulation;
     const { isTapped = false, watch } = options;
-    if ((isTapped || watch !== undefined) && system.decodeWire !== undefined) {
+    const decodeWire = observerOf(system, 'wires')?.decode;
+    if ((isTapped || watch !== undefined) && decodeWire !== undefined) {
       const links = Object.keys(system.ports);
-      this.#tap = new WireTap(links, () => this.nowNs(), system.decodeWire, watch?.message);
+      this.#tap = new WireTap(links, () => this.nowNs(), decodeWire, watch?.message);
     }
     this.#tracer = options.recorder && new SocketTracer(options.recorder, system);
     const network = new Network({
@@ -239,7 +237,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
   }
 
   #troubleOf(id: number, disk: SimulatedDisk): DiskTrouble {
-    const rules = this.#system.damageRules;
+    const rules = this.#cores.damageRules;
     if (rules !== undefined) disk.replaceFiles(DATA_DIR, rules.firstFiles(this.#plan.cluster));
     return new DiskTrouble({
       disk,
@@ -412,7 +410,8 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
 
   protected listPrimitives(): Primitives {
     const { network, queue } = this.#stage;
-    const { name, clockMissing, members } = this.#system;
+    const { name } = this.#system;
+    const { clock: nodeClock, members } = this.#cores;
     const atOnce =
       <Asked>(act: (injection: Asked) => void) =>
       (injection: Asked, done: Done): void => {
@@ -469,7 +468,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
         probe: ofProcess.probe,
       },
       'set-clock': {
-        gap: clockMissing,
+        gap: nodeClock.kind === 'unreadable' ? nodeClock.why : undefined,
         apply: atOnce(({ node, offsetMs, ratePerMille = 1000 }) => {
           this.#node(node).clock.wall = { offsetMs, ratePerMille, sinceUs: queue.nowUs };
         }),
@@ -561,7 +560,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
   }
 
   /** Tries again and again: other faults may leave the cluster without a leader for a while. */
-  #changeMembers(members: Members, id: number, isMember: boolean, done: Done): void {
+  #changeMembers(members: MembersOfSystem, id: number, isMember: boolean, done: Done): void {
     const limitNs = this.nowNs() + CHANGE_LIMIT_MS * 1e6;
     const address = this.#addresses[id - 1] as NodeAddress;
     let attempts = 0;
@@ -583,7 +582,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
     attempt();
   }
 
-  #probeMember(members: Members, node: number, done: (result: ProbeResult) => void): void {
+  #probeMember(members: MembersOfSystem, node: number, done: (result: ProbeResult) => void): void {
     let newest: { readonly version: bigint; readonly nodes: readonly number[] } | undefined;
     let open = this.#nodes.size;
     for (const id of this.#nodes.keys()) {
@@ -706,7 +705,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       clock,
       busyMs: this.#plan.knobs.simulation.busyMs,
       clientPort: this.#clientPort,
-      subjects: this.#system.subjects,
+      subjects: this.#cores.subjects,
       onTrace: (event) => this.#traced(node, event),
       onRecord: ({ level, message, fields }) => {
         const record = { node: id, time: this.nowNs(), level, message, fields };
@@ -729,7 +728,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
 
   #configure(id: number): never {
     const self = this.#addresses[id - 1] as NodeAddress;
-    return this.#system.configure?.(self, this.#addresses, this.#plan.cluster) as never;
+    return this.#cores.configure(self, this.#addresses, this.#plan.cluster) as never;
   }
 
   #traced(node: Node, event: TracedEvent): void {

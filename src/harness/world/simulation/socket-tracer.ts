@@ -3,6 +3,7 @@
  * end, so it is lost if the proxy never passes it on. The traffic inside a service, and that of probes, is left out.
  */
 
+import { observerOf } from '../../interfaces/observer.ts';
 import type { System } from '../../interfaces/system.ts';
 import {
   type Endpoint,
@@ -40,7 +41,7 @@ interface Hop {
 
 export class SocketTracer {
   readonly #recorder: MessageRecorder;
-  readonly #system: Pick<System, 'ports' | 'decodeWire'>;
+  readonly #system: Pick<System, 'ports' | 'observers'>;
   readonly #endpoints = new WeakMap<Machine, Endpoint>();
   /** Each process of a client has a machine of its own. This map has the newest one. */
   readonly #machines = new Map<Endpoint, Machine>();
@@ -53,7 +54,7 @@ export class SocketTracer {
   >();
   readonly #links = new Map<string, { link: Link; isCut(): boolean; wasCut: boolean }>();
 
-  constructor(recorder: MessageRecorder, system: Pick<System, 'ports' | 'decodeWire'>) {
+  constructor(recorder: MessageRecorder, system: Pick<System, 'ports' | 'observers'>) {
     this.#recorder = recorder;
     this.#system = system;
   }
@@ -109,7 +110,8 @@ export class SocketTracer {
   }
 
   #narrator({ remote, dialledPort }: Socket): Narrator<MessageText> {
-    const { ports, decodeWire } = this.#system;
+    const { ports } = this.#system;
+    const decodeWire = observerOf(this.#system, 'wires')?.decode;
     const port = Object.keys(ports).find((name) => ports[name] === dialledPort);
     if (this.#endpoints.has(remote) && decodeWire !== undefined && port !== undefined) {
       return narrateDecoded(decodeWire, port);

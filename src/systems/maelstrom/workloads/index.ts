@@ -46,14 +46,17 @@ export function makeWorkloads(
     ...(node === undefined
       ? {}
       : {
-          simulation: (plan, recorder) =>
-            new SimulatedNodesWorld({
-              ...worldOptions(plan.workload, params, plan),
-              jitterMs: plan.knobs.simulation.networkLatencyMs,
-              definition: node,
-              // The run that records the messages repeats one that has reported them already.
-              ...(recorder === undefined ? { onMessage } : { recorder }),
-            }),
+          nodes: {
+            ...maelstrom.nodes,
+            simulate: (plan, recorder) =>
+              new SimulatedNodesWorld({
+                ...worldOptions(plan.workload, params, plan),
+                jitterMs: plan.knobs.simulation.networkLatencyMs,
+                definition: node,
+                // The run that records the messages repeats one that has reported them already.
+                ...(recorder === undefined ? { onMessage } : { recorder }),
+              }),
+          },
         }),
   };
   return new Map(all.map((one) => [one.name, workloadOf(one, params, system)]));

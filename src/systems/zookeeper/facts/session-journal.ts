@@ -10,7 +10,7 @@ import type {
   ObservedRequest,
   SessionObservation,
 } from '../../../client/core/session-observation.ts';
-import type { SessionJournal } from '../../../harness/interfaces/system-capabilities.ts';
+import type { SessionJournal } from '../../../harness/interfaces/observer.ts';
 import type { ClientObserver } from '../../../harness/interfaces/world.ts';
 import {
   type Acl,

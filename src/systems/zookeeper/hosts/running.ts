@@ -11,6 +11,9 @@ import { ZooKeeper } from '../../../client/client.ts';
 import { ClientCore } from '../../../client/core/client-core.ts';
 import { ZkError } from '../../../client/core/program.ts';
 import { toText } from '../../../client/core/zk.ts';
+import type { CoreDriver } from '../../../harness/interfaces/client-driver.ts';
+import { observersExcept } from '../../../harness/interfaces/observer.ts';
+import { clusterFor } from '../../../harness/interfaces/planner.ts';
 import type { System } from '../../../harness/interfaces/system.ts';
 import type { Workload } from '../../../harness/interfaces/workload.ts';
 import type { World } from '../../../harness/interfaces/world.ts';
@@ -18,6 +21,7 @@ import { RunningWorld } from '../../../harness/world/running/running-world.ts';
 import type { WorldPlan } from '../../../jobs/engine/testbed.ts';
 import { OPEN_ACL } from '../../../wire/client/acl.ts';
 import { contractCheckers } from '../checkers/checkers.ts';
+import { measureRun } from '../checkers/measures.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { KEEPER_CREDENTIALS } from '../nodes/test-keeper.ts';
 import { zookeeper } from '../system.ts';
@@ -36,12 +40,12 @@ const REMOVE_TRIES = 20;
 
 const running: System = {
   ...zookeeper,
-  // A wrong address or a missing right is not a fault of the servers.
-  mayBeMisdescribed: true,
-  examine: (evidence) => ({ ...(evidence as Evidence), disks: new Map() }),
-  causes: [],
-  checkers: contractCheckers,
-  goals: [],
+  nodes: { kind: 'running', clock: { kind: 'traced' } },
+  observers: [
+    ...observersExcept(zookeeper, 'wires', 'files', 'checks'),
+    { kind: 'files', examine: (evidence) => ({ ...(evidence as Evidence), disks: new Map() }) },
+    { kind: 'checks', checkers: contractCheckers, measure: measureRun },
+  ],
 };
 
 /** The same workloads, with the checks that need neither events nor files of servers. */
@@ -49,7 +53,9 @@ export function forRunningCluster(
   workloads: ReadonlyMap<string, Workload>,
 ): ReadonlyMap<string, Workload> {
   // Plain sockets would leave the path of the test, and send malformed requests to a cluster that is in use.
-  const gentle = [...workloads].filter(([, { system }]) => system.cluster(1).hasRawSockets !== 1);
+  const gentle = [...workloads].filter(
+    ([, { system }]) => clusterFor(system, 1).hasRawSockets !== 1,
+  );
   const changed = gentle.map(([name, workload]) => {
     return [name, { ...workload, system: running }] as const;
   });
@@ -58,16 +64,15 @@ export function forRunningCluster(
 
 export function makeRunningWorld({ cluster, seed, running: given }: WorldPlan): World {
   const { nodes = [], path = '/', commands = {} } = given ?? {};
-  const { decodeWire: _, ...system } = running;
+  const client: CoreDriver = {
+    ...zookeeper.client,
+    open: (options, observed) => new ClientCore({ ...options, chroot: `${path}/data` }, observed),
+  };
   return new RunningWorld({
     cluster,
     seed,
     running: { nodes, path, commands },
-    system: {
-      ...system,
-      client: (options, observed) =>
-        new ClientCore({ ...options, chroot: `${path}/data` }, observed),
-    },
+    system: { ...running, client },
     claim: () => claim(nodes, path),
   });
 }

@@ -28,10 +28,15 @@ export const lockstep: Workload = {
   title: 'The servers take the steps of a model, one by one',
   system: {
     ...zookeeperNodes,
-    simulation: (plan) => new CoreWorld(plan, (config) => new Server(config)),
-    causes: [lockstepChecker, optionalPaxos],
-    checkers: [],
-    goals: [],
+    nodes: {
+      kind: 'own-world',
+      clock: { kind: 'traced' },
+      simulate: (plan) => new CoreWorld(plan, (config) => new Server(config)),
+    },
+    observers: [
+      ...zookeeperNodes.observers,
+      { kind: 'checks', causes: [lockstepChecker, optionalPaxos] },
+    ],
   },
   lockstep: {
     mistakeIn,

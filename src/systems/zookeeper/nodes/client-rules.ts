@@ -3,7 +3,7 @@
  * in `ServerConfig`, `ThrottlingSettings` and `Thresholds`.
  */
 
-import type { AnsweringSystem } from '../../../harness/interfaces/system.ts';
+import type { CoreSystem } from '../../../harness/interfaces/system.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import type { DigestAlgorithm, ServerConfig } from '../../../server/core/context/config.ts';
 import { Listener } from '../../../server/core/context/seam.ts';
@@ -81,35 +81,45 @@ function withRules(config: ServerConfig, cluster: ClusterSpec): ServerConfig {
 const MIN_TXNS_PER_EPOCH = 60;
 
 /** ZooKeeper with plain sockets for its clients, and in simulation with one set of `clientRules`. */
-export function zookeeperWithRules(): AnsweringSystem {
+export function zookeeperWithRules(): CoreSystem {
+  const { nodes: cores, client, planner } = zookeeper;
   return {
     ...zookeeper,
-    cluster: (nodes, prng) => ({ ...zookeeper.cluster(nodes, prng), hasRawSockets: 1 }),
-    settings(prng, areRare) {
-      const { clientsHaveChroot: _, ...settings } = zookeeper.settings?.(prng, areRare) ?? {};
-      return { ...settings, ...prng.pick(clientRules) };
+    nodes: {
+      ...cores,
+      configure: (self, all, cluster) => withRules(simulatedConfig(self, all, cluster), cluster),
+      subjects: { [Listener.secureClient]: SUBJECT },
     },
-    tune(drawn) {
-      const plan = zookeeper.tune?.(drawn) ?? drawn;
-      // This threshold would hold requests back before the limits of the rules do.
-      const { waitingBytes: _, skipsAcl, ...rest } = plan.cluster;
-      // Plans with an operator keep their ACLs, so that they test the refusal of a change without a password.
-      const hasOperator = (rest.changesMembers ?? rest.restores) !== undefined;
-      const cluster: ClusterSpec =
-        skipsAcl === undefined || hasOperator ? rest : { ...rest, skipsAcl };
-      const isShort = (cluster.txnsPerEpoch ?? Infinity) < MIN_TXNS_PER_EPOCH;
-      return {
-        ...plan,
-        cluster: isShort ? { ...cluster, txnsPerEpoch: MIN_TXNS_PER_EPOCH } : cluster,
-      };
+    client: {
+      ...client,
+      open: (options, observed, cluster) =>
+        client.open(
+          cluster.requiresLogin === 1 ? { ...options, sasl: SASL_USER } : options,
+          observed,
+          cluster,
+        ),
     },
-    configure: (self, all, cluster) => withRules(simulatedConfig(self, all, cluster), cluster),
-    subjects: { [Listener.secureClient]: SUBJECT },
-    client: (options, observed, cluster) =>
-      zookeeper.client(
-        cluster.requiresLogin === 1 ? { ...options, sasl: SASL_USER } : options,
-        observed,
-        cluster,
-      ),
+    planner: {
+      ...planner,
+      cluster: (nodes, prng) => ({ ...planner.cluster(nodes, prng), hasRawSockets: 1 }),
+      settings(prng, areRare) {
+        const { clientsHaveChroot: _, ...settings } = planner.settings?.(prng, areRare) ?? {};
+        return { ...settings, ...prng.pick(clientRules) };
+      },
+      tune(drawn) {
+        const plan = planner.tune?.(drawn) ?? drawn;
+        // This threshold would hold requests back before the limits of the rules do.
+        const { waitingBytes: _, skipsAcl, ...rest } = plan.cluster;
+        // Plans with an operator keep their ACLs, so that they test the refusal of a change without a password.
+        const hasOperator = (rest.changesMembers ?? rest.restores) !== undefined;
+        const cluster: ClusterSpec =
+          skipsAcl === undefined || hasOperator ? rest : { ...rest, skipsAcl };
+        const isShort = (cluster.txnsPerEpoch ?? Infinity) < MIN_TXNS_PER_EPOCH;
+        return {
+          ...plan,
+          cluster: isShort ? { ...cluster, txnsPerEpoch: MIN_TXNS_PER_EPOCH } : cluster,
+        };
+      },
+    },
   };
 }

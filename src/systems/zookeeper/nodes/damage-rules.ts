@@ -1,6 +1,6 @@
 /** Keeps simulated damage within what the server promises to find: see "What is not found" in docs/server/damaged-data.md. */
 import { textOfBytes } from '../../../base/latin1.ts';
-import type { DamageRules } from '../../../harness/interfaces/system-capabilities.ts';
+import type { DamageRules } from '../../../harness/interfaces/nodes.ts';
 import { LogReader } from '../../../wire/storage.ts';
 import { namesByZxid, zxidIn } from './stored-files.ts';
 

@@ -7,7 +7,7 @@ import { ClientCore } from '../../../client/core/client-core.ts';
 import { ZkError } from '../../../client/core/program.ts';
 import { zk } from '../../../client/core/zk.ts';
 import type { Mode } from '../../../harness/interfaces/primitives.ts';
-import type { AnsweringSystem } from '../../../harness/interfaces/system.ts';
+import type { CoreSystem } from '../../../harness/interfaces/system.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { parseQuorumVerifier } from '../../../server/core/quorum/quorum-verifier.ts';
 import { checkerProperties } from '../properties.ts';
@@ -30,18 +30,61 @@ import { decodeZooKeeper } from './wire-tap/decode.ts';
  */
 const unknownVersion = new Uint8Array(8).fill(0xff);
 
-export const zookeeperNodes: Omit<AnsweringSystem, 'causes' | 'checkers' | 'goals'> = {
+export const zookeeperNodes: CoreSystem = {
   name: 'zookeeper',
   ports: { client: 2181, quorum: 2888, election: 3888 },
-  cluster: drawEnsemble,
-  settings: drawSettings,
-  configure: simulatedConfig,
-  damageRules,
-  makeServer(config: ServerConfig) {
-    const watch = new LimitWatch(config);
-    return Object.assign(makeUmpireServer(config), { stepped: watch.stepped.bind(watch) });
+  nodes: {
+    kind: 'cores',
+    clock: { kind: 'traced' },
+    configure: simulatedConfig,
+    damageRules,
+    makeServer(config: ServerConfig) {
+      const watch = new LimitWatch(config);
+      return Object.assign(makeUmpireServer(config), { stepped: watch.stepped.bind(watch) });
+    },
+    members: {
+      *change({ node, host, clientHost, ports }, isMember, cluster) {
+        yield* zk.addAuth('digest', `super:${SUPER_PASSWORD}`);
+        const peer = `${host}:${ports.quorum}:${ports.election}:${roleOf(node, cluster)}`;
+        const joining = `server.${node}=${peer};${clientHost}:${ports.client}`;
+        yield* zk.reconfig(isMember ? { joining } : { leaving: `${node}` });
+        yield* zk.close();
+      },
+      question: 'conf',
+      listed(answer) {
+        const { version, members } = parseQuorumVerifier(answer.split('membership: ')[1] ?? '');
+        return { version, nodes: [...members.keys()] };
+      },
+    },
   },
-  questions: {
+  client: {
+    kind: 'core',
+    open: (
+      options,
+      observed,
+      { clientsHaveChroot, readOnlyMode, highWaterBytes, watchBatchCharacters },
+    ) => {
+      const chroot = clientsHaveChroot === 1 ? { chroot: CHROOT } : {};
+      return new ClientCore(
+        {
+          ...options,
+          ...chroot,
+          highWaterBytes,
+          watchBatchCharacters,
+          canBeReadOnly: readOnlyMode === 1,
+        },
+        observed,
+      );
+    },
+    *close() {
+      return yield { call: 'request', request: { op: 'close' } };
+    },
+    errorOf: (error) =>
+      error instanceof ZkError ? { code: error.code, isDefinite: error.definite } : undefined,
+    unansweredErrors: ['ConnectionLoss', 'SessionExpired'],
+  },
+  roles: {
+    kind: 'text',
     alive: 'ruok',
     mode: 'srvr',
     modeOf(answer) {
@@ -52,45 +95,8 @@ export const zookeeperNodes: Omit<AnsweringSystem, 'causes' | 'checkers' | 'goal
     },
     versionOf: (answer) => /^Zookeeper version: (\w[\w.]*(?:-\w[\w.]*)*)/m.exec(answer)?.[1],
   },
-  members: {
-    *change({ node, host, clientHost, ports }, isMember, cluster) {
-      yield* zk.addAuth('digest', `super:${SUPER_PASSWORD}`);
-      const peer = `${host}:${ports.quorum}:${ports.election}:${roleOf(node, cluster)}`;
-      const joining = `server.${node}=${peer};${clientHost}:${ports.client}`;
-      yield* zk.reconfig(isMember ? { joining } : { leaving: `${node}` });
-      yield* zk.close();
-    },
-    question: 'conf',
-    listed(answer) {
-      const { version, members } = parseQuorumVerifier(answer.split('membership: ')[1] ?? '');
-      return { version, nodes: [...members.keys()] };
-    },
-  },
-  linkProbe: { port: 'election', bytes: unknownVersion },
-  awaitsProxies: true,
-  client: (
-    options,
-    observed,
-    { clientsHaveChroot, readOnlyMode, highWaterBytes, watchBatchCharacters },
-  ) => {
-    const chroot = clientsHaveChroot === 1 ? { chroot: CHROOT } : {};
-    return new ClientCore(
-      {
-        ...options,
-        ...chroot,
-        highWaterBytes,
-        watchBatchCharacters,
-        canBeReadOnly: readOnlyMode === 1,
-      },
-      observed,
-    );
-  },
-  *close() {
-    return yield { call: 'request', request: { op: 'close' } };
-  },
-  errorOf: (error) =>
-    error instanceof ZkError ? { code: error.code, isDefinite: error.definite } : undefined,
-  unansweredErrors: ['ConnectionLoss', 'SessionExpired'],
-  decodeWire: decodeZooKeeper,
+  linkProbe: { port: 'election', bytes: unknownVersion, awaitsProxies: true },
+  observers: [{ kind: 'wires', decode: decodeZooKeeper }],
+  planner: { cluster: drawEnsemble, settings: drawSettings },
   traits: { properties: checkerProperties },
 };

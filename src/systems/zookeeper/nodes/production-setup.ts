@@ -4,8 +4,9 @@
  */
 
 import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
+import type { MakeNodeProgram } from '../../../harness/interfaces/nodes.ts';
+import { observersExcept } from '../../../harness/interfaces/observer.ts';
 import type { System } from '../../../harness/interfaces/system.ts';
-import type { MakeNodeProgram } from '../../../harness/interfaces/system-capabilities.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { credentialsOf } from './certificates.ts';
 import { SUPER_DIGEST } from './cluster.ts';
@@ -32,12 +33,16 @@ const LOGIN_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule require
 type Settings = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export function inProduction(system: System): System {
-  const { linkProbe: _, decodeWire: __, program, ...rest } = system;
+  const { linkProbe: _, nodes, ...rest } = system;
+  const clock = { kind: 'unreadable', why: UNTRACED } as const;
   return {
     ...rest,
     ports: { ...system.ports, ...operatorPorts },
-    clockMissing: UNTRACED,
-    ...(program === undefined ? {} : { program: productionProgram(program) }),
+    nodes:
+      nodes.kind === 'program'
+        ? { ...nodes, clock, program: productionProgram(nodes.program) }
+        : { ...nodes, clock },
+    observers: observersExcept(system, 'wires'),
   };
 }
 

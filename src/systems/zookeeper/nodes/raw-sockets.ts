@@ -3,7 +3,7 @@
  * no client library sends, in every world. One program at a time may use them.
  */
 import type { ConnectionEffect, ConnectionEvent, Effects } from '../../../base/core.ts';
-import type { ClientCore } from '../../../harness/interfaces/system.ts';
+import type { ClientCore } from '../../../harness/interfaces/client-driver.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import type {
   ClientEffect,

@@ -12,7 +12,10 @@ async function run(members, { module, ...ofSystem } = {}) {
   const cluster = new MockCluster();
   const ofModule = module && { open: () => ({ invoke() {} }) };
   const definition = { ...mockSystem, role: cluster.role, ...ofModule, ...ofSystem };
-  const system = { ...defineSystem(definition), module };
+  const defined = defineSystem(definition);
+  const system = module
+    ? { ...defined, nodes: { ...defined.nodes, kind: 'module', module } }
+    : defined;
   const workload = defineWorkload(system, {
     name: 'own',
     pauseMs: 50,

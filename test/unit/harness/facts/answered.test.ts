@@ -26,7 +26,7 @@ test.each([
   ['a lost connection', zookeeper, failed('ConnectionLoss'), false],
   ["an error of Maelstrom's node", maelstrom, thrown(new RpcError(22, '')), true],
 ])('the history marks %s', (_, system, outcome, expected) => {
-  const ending = endingOf(outcome, true, system.errorOf);
+  const ending = endingOf(outcome, true, system.client.errorOf);
   const entry = { ...answerMarks(ending, { system }), ...ending };
   expect(entry).toMatchObject({ type: 'fail', isAnswered: expected });
   expect(isAnswered(entry)).toBe(expected);

@@ -4,7 +4,7 @@ import { endingOf } from '../../../../src/harness/history/outcome.ts';
 import { zookeeper } from '../../../../src/systems/zookeeper/system.ts';
 import { errorTable } from '../../../../src/wire/error-code.ts';
 
-const { errorOf } = zookeeper;
+const { errorOf } = zookeeper.client;
 
 test.each(errorTable)('$name ends as the table says', ({ name, definite }) => {
   const ending = endingOf({ ok: false, error: new ZkError(name, definite) }, true, errorOf);

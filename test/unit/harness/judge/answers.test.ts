@@ -70,7 +70,7 @@ describe('half of the operations must be answered', () => {
 
   test('is no goal of a run that asked nothing', () => {
     const goalsFor = (lines: readonly Line[]): readonly string[] => {
-      const quiet = { ...workload, owedKinds: [], system: { ...zookeeper, goals: [] } };
+      const quiet = { ...workload, owedKinds: [], system: { ...zookeeper, observers: [] } };
       const recording = { ...recordingOf(lines), faults: [] };
       return goalsOf(quiet, recording, recording).map(({ name }) => name);
     };

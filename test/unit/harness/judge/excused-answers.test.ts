@@ -2,7 +2,11 @@
 import { expect, test } from 'vitest';
 import { checkAnswers } from '../../../../src/harness/judge/answers.ts';
 
-const system = { unansweredErrors: ['Lost'], isPlannedOutage: () => true };
+const system = {
+  nodes: { kind: 'cores' },
+  client: { kind: 'core', unansweredErrors: ['Lost'] },
+  observers: [{ kind: 'events', isPlannedOutage: () => true }],
+};
 
 /** Each operation is `[client, f, begin, end, error]`, in seconds. */
 function resultOf(outages, ...operations) {

@@ -22,7 +22,10 @@ function detailOf(endings) {
     history: history.map((entry, index) => ({ index, ...entry })),
     faults: [{ id: 'f1', kind: 'kill', nodes: [2], ...times }],
   };
-  return answersGoal({ system: { failover: {}, mayBeMisdescribed: true } }, evidence).detail;
+  return answersGoal(
+    { system: { client: { kind: 'library' }, roles: { kind: 'equal' } } },
+    evidence,
+  ).detail;
 }
 
 test('the errors of a node that is still starting do not count against the share of answers', () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { generatePlan, type PlanOptions } from '../../../../src/harness/generate/generator.ts';
+import { observerOf } from '../../../../src/harness/interfaces/observer.ts';
 import { planHash, toJson } from '../../../../src/harness/plan/plan-hash.ts';
 import { followLatest } from '../../../../src/harness/store/latest-run.ts';
 import { parsePlan, readPlan } from '../../../../src/harness/store/plan-file.ts';
@@ -60,7 +61,7 @@ describe('plans', () => {
         const drawn = { ...options, ...other, ...(system === undefined ? {} : { system }) };
         return generatePlan(drawn).faults.flatMap(({ when }) => when?.act ?? []);
       });
-    const logged = Object.values(options.workload.system.loggedSteps ?? {});
+    const logged = Object.values(observerOf(options.workload.system, 'logs').steps);
     expect(actsOf('apache')).not.toEqual([]);
     for (const act of actsOf('apache')) expect(logged).toContain(act);
     expect(actsOf()).toEqual([]);

@@ -15,7 +15,15 @@ const judged = (budgetMs, ...checkers) => judgedAfter([], budgetMs, ...checkers)
 const judgedAfter = (checks, budgetMs, ...checkers) =>
   judgeAgain(
     { plan, recording, result: { verdict: 'violation', checks } },
-    { owedKinds: [], checkers, system: { causes: [], checkers: [], goals: [] } },
+    {
+      owedKinds: [],
+      checkers,
+      system: {
+        nodes: { kind: 'cores', clock: { kind: 'traced' } },
+        client: { kind: 'core' },
+        observers: [],
+      },
+    },
     budgetMs,
   );
 

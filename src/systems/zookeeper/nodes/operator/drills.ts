@@ -1,6 +1,6 @@
 /** What an operator does after a simulated run, by the parameters of its cluster. */
 
-import type { Drill } from '../../../../harness/interfaces/system-capabilities.ts';
+import type { Drill } from '../../../../harness/interfaces/observer.ts';
 import type { Plan } from '../../../../harness/plan/plan.ts';
 import { restore } from './backup.ts';
 import { useUpCounters } from './used-counters.ts';

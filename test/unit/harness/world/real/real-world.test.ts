@@ -87,7 +87,7 @@ test('a log that cannot be written breaks the world, also just before its stop',
 
 test('traffic that cannot be examined is a problem of the run', async () => {
   const usedLinks = () => Promise.reject(new Error('the agent has ended'));
-  const system = { ...zookeeper, library: {} };
+  const system = { ...zookeeper, client: { kind: 'library' } };
   const { world } = await withServer({ network: { usedLinks }, system });
   const problems = heard(world, 'problem');
   const { links } = await promised(world.probe({ probe: 'used-links' }));
