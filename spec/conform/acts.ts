@@ -8,7 +8,7 @@
  * rejected.
  */
 
-import type { ProtocolAct, ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolAct, ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import { putIn } from '../kernel/value.ts';
 import { compareZxids } from '../models/zab/history.ts';
 import { knownAt } from '../models/zab/system-members.ts';

@@ -2,7 +2,7 @@
  * One attempt to explain one event in one state of the model. It takes steps of the model and compares fields
  * with what servers have reported.
  */
-import type { ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import type { Params } from '../kernel/model.ts';
 import type { Zxid } from '../models/zab/history.ts';
 import {

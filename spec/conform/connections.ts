@@ -7,7 +7,7 @@
  * ACKEPOCH. For the rest, as many events of both sides as possible are paired, in order. A FOLLOWERINFO that is
  * left over came late, on a connection that its learner had already replaced by a newer one.
  */
-import type { ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolEvent } from '../../src/wire/protocol-event.ts';
 
 type Connected = Extract<ProtocolEvent, { readonly act: 'Connected' }>;
 type FollowerInfoReceived = Extract<ProtocolEvent, { readonly act: 'FollowerInfoReceived' }>;

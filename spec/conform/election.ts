@@ -5,8 +5,8 @@
  * that decides must have a quorum with the same vote, or must have heard that the server which it joins leads.
  */
 
-import type { ProtocolEvent } from '../../src/base/protocol-event.ts';
 import { hasWeight } from '../../src/base/quorum-rule.ts';
+import type { ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import { compareZxids } from '../models/zab/history.ts';
 import { isQuorumIn, isVoter, knownAt } from '../models/zab/system-members.ts';
 import { sidsOf } from '../models/zab/system-state.ts';

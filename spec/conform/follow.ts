@@ -6,7 +6,7 @@
  *
  * It keeps all possible states: each state of the frontier explains all events so far.
  */
-import type { ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import { equal } from '../kernel/value.ts';
 import type { State } from '../models/zab/system-state.ts';
 import { acts, type Explanation } from './acts.ts';

@@ -6,7 +6,7 @@
  * While memory is being read back or replaced, the fields that exist only in memory are not compared.
  */
 
-import type { RoleName } from '../../src/base/protocol-event.ts';
+import type { RoleName } from '../../src/wire/protocol-event.ts';
 import { compareZxids, lastZxid } from '../models/zab/history.ts';
 import { isObserving } from '../models/zab/system-members.ts';
 import type { Attempt } from './attempt.ts';

@@ -10,7 +10,7 @@
  * all of it.
  */
 
-import type { ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import { compareZxids, lastZxid } from '../models/zab/history.ts';
 import type { Attempt } from './attempt.ts';
 import { succeeded } from './election.ts';

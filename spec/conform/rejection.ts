@@ -1,5 +1,5 @@
 /** Describes a rejected trace: one sentence, the reasons, and the last events, drawn as a message chart. */
-import type { ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import { renderChart, show, showStep } from '../kernel/explain.ts';
 import type { Arrow } from '../kernel/model.ts';
 import type { Sid, State } from '../models/zab/system-state.ts';

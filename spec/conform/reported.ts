@@ -2,8 +2,8 @@
  * Stores the reports of servers, apart from the model's state. An event often refers to an earlier one.
  * `Reported` belongs to one server. All servers must agree on `SharedFacts`.
  */
-import type { ProtocolAct, ProtocolEvent, ProtocolState } from '../../src/base/protocol-event.ts';
-import { formatHex } from '../../src/base/zxid.ts';
+import type { ProtocolAct, ProtocolEvent, ProtocolState } from '../../src/wire/protocol-event.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ZERO, type Zxid } from '../models/zab/history.ts';
 
 export interface Candidate {

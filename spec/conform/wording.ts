@@ -1,5 +1,5 @@
 /** Says in words what a server did and why the model does not, for readers who know ZooKeeper and not the model. */
-import type { ProtocolAct, ProtocolActs, ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolAct, ProtocolActs, ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import type { Zxid } from '../models/zab/history.ts';
 import type { Message, Server } from '../models/zab/system-state.ts';
 import { type Candidate, showZxid } from './reported.ts';

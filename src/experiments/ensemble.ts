@@ -10,7 +10,6 @@
  * A script that cannot do a step throws an error, and its run proves nothing.
  */
 
-import type { ProtocolEvent } from '../base/protocol-event.ts';
 import { all, perform, type Task } from '../base/task.ts';
 import { messageOf } from '../base/thrown.ts';
 import { ZkError } from '../client/core/program.ts';
@@ -20,6 +19,7 @@ import type { Service, World, WorldClient } from '../harness/interfaces/world.ts
 import { failureOf } from '../harness/interfaces/world-error.ts';
 import type { WireRecording } from '../harness/messages/wire-tap/wire-tap.ts';
 import type { Program, SessionView } from '../program/program.ts';
+import type { ProtocolEvent } from '../wire/protocol-event.ts';
 
 type Resume = (value: unknown) => void;
 /** Starts something and calls back once. */

@@ -1,9 +1,9 @@
 /** Experiments on recovery and broadcast, from the servers' events and the messages on the wires. */
 
-import type { ProtocolAct, ProtocolEvent } from '../base/protocol-event.ts';
-import { formatHex } from '../base/zxid.ts';
 import { zk } from '../client/core/zk.ts';
 import type { TapEvent, TapRecording } from '../systems/zookeeper/nodes/wire-tap/tap-event.ts';
+import type { ProtocolAct, ProtocolEvent } from '../wire/protocol-event.ts';
+import { formatHex } from '../wire/zxid.ts';
 import { type Actor, type Ensemble, linksBetween, type Script, ScriptError } from './ensemble.ts';
 import { type Experiment, everywhere, simulated } from './experiment.ts';
 import type { Observations } from './observations.ts';

@@ -1,8 +1,8 @@
 /** Experiments on sessions and their ephemeral nodes, watches and locks (claims D4, D12, D13). */
 
-import { formatHex } from '../base/zxid.ts';
 import { zk } from '../client/core/zk.ts';
 import { gapIn } from '../harness/interfaces/primitives.ts';
+import { formatHex } from '../wire/zxid.ts';
 import type { Actor, Ensemble, Script } from './ensemble.ts';
 import { type Experiment, everywhere } from './experiment.ts';
 import type { Observations } from './observations.ts';

@@ -1,6 +1,7 @@
 /** What the servers of a match report about themselves, recorded for each moment. */
-import type { ProtocolEvent, RoleName } from '../base/protocol-event.ts';
+
 import type { ServerExit } from '../harness/interfaces/world.ts';
+import type { ProtocolEvent, RoleName } from '../wire/protocol-event.ts';
 import type { Happening } from './notes.ts';
 import { Track } from './track.ts';
 import type { WrittenValues } from './written-values.ts';

@@ -10,7 +10,6 @@ import {
   SYNC_DIR,
 } from '../../workloads/shared/operations.ts';
 import { prngStream } from '../base/prng.ts';
-import type { ProtocolEvent } from '../base/protocol-event.ts';
 import { firstIndex } from '../base/search.ts';
 import type { TracedEvent } from '../base/server-core.ts';
 import { perform } from '../base/task.ts';
@@ -28,6 +27,7 @@ import { collectExits } from '../harness/world/shared/listeners.ts';
 import { SimulationWorld } from '../harness/world/simulation/simulation-world.ts';
 import { QuorumVerifier } from '../server/core/quorum/quorum-verifier.ts';
 import { zookeeperNodes } from '../systems/zookeeper/nodes/nodes.ts';
+import type { ProtocolEvent } from '../wire/protocol-event.ts';
 import { type Act, type Deed, type MatchOptions, REGISTER } from './acts.ts';
 import { Ensemble } from './ensemble.ts';
 import type { Happening, Note } from './notes.ts';

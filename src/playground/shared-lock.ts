@@ -4,11 +4,11 @@
  * it has seen.
  */
 import { ensureNode } from '../../workloads/shared/operations.ts';
-import { formatHex } from '../base/zxid.ts';
 import type { Program } from '../client/core/program.ts';
 import { acquireLock, releaseLock } from '../client/core/recipes/lock.ts';
 import { zk } from '../client/core/zk.ts';
 import type { OperationResult } from '../harness/interfaces/workload.ts';
+import { formatHex } from '../wire/zxid.ts';
 import type { Happening } from './notes.ts';
 import { Track } from './track.ts';
 

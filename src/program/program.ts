@@ -11,7 +11,7 @@ import type {
   TimerEffect,
   TimerEvent,
 } from '../base/core.ts';
-import type { SessionId } from '../base/zxid.ts';
+import type { SessionId } from '../base/session-id.ts';
 
 /** The calls that every client answers. The client of a system adds its own by declaration merging. */
 export interface Calls {

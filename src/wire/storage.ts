@@ -14,8 +14,8 @@
  */
 import { ByteQueue } from '../base/byte-queue.ts';
 import { copyBytes, setBytes } from '../base/slab.ts';
-import { counterOf, EPOCH_MAX, epochOf, type Zxid, zxidFrom } from '../base/zxid.ts';
 import { ADLER32_EMPTY, adler32 } from './checksum.ts';
+import { counterOf, EPOCH_MAX, epochOf, type Zxid, zxidFrom } from './zxid.ts';
 
 export {
   encodeSnapshotFile,

@@ -4,7 +4,6 @@
  * history on disk, then currentEpoch, then the ACK.
  */
 import { expect, test } from 'vitest';
-import { type Zxid, zxidOf } from '../../src/base/zxid.ts';
 import { Database } from '../../src/server/core/tree/database.ts';
 import { OPEN_ACL, OpCode } from '../../src/wire/client.ts';
 import {
@@ -15,6 +14,7 @@ import {
   LogReader,
 } from '../../src/wire/storage.ts';
 import { encodeTxn, type Txn } from '../../src/wire/txn.ts';
+import { type Zxid, zxidOf } from '../../src/wire/zxid.ts';
 import { CrashDisk } from '../support/server/crash-disk.ts';
 import { configOf, ScriptedEnsemble } from '../support/server/scripted-ensemble.ts';
 

@@ -7,8 +7,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
-import { counterOf, epochOf, nextZxid, type Zxid, zxidOf } from '../../src/base/zxid.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
+import { counterOf, epochOf, nextZxid, type Zxid, zxidOf } from '../../src/wire/zxid.ts';
 import { CrashDisk, type CrashMode } from '../support/server/crash-disk.ts';
 import {
   DATA,

@@ -1,7 +1,6 @@
 /** Log and snapshot decoders against arbitrary bytes, in arbitrary chunks. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Zxid } from '../../src/base/zxid.ts';
 import type { Acl } from '../../src/wire/client.ts';
 import { MalformedError } from '../../src/wire/jute.ts';
 import {
@@ -14,6 +13,7 @@ import {
   SnapshotDecoder,
   type SnapshotSink,
 } from '../../src/wire/storage.ts';
+import type { Zxid } from '../../src/wire/zxid.ts';
 
 type Node = Parameters<SnapshotSink['node']>[0];
 

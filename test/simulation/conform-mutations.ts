@@ -6,7 +6,7 @@
 
 import type { EventsByNode } from '../../spec/conform/follow.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import type { ProtocolEvent } from '../../src/base/protocol-event.ts';
+import type { ProtocolEvent } from '../../src/wire/protocol-event.ts';
 
 export type Mutation = 'deleted' | 'repeated' | 'swapped' | 'changed';
 export const mutations: readonly Mutation[] = ['deleted', 'repeated', 'swapped', 'changed'];

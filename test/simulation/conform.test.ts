@@ -8,7 +8,6 @@ import { acts } from '../../spec/conform/acts.ts';
 import { type EventsByNode, follow } from '../../spec/conform/follow.ts';
 import { describeRejection } from '../../spec/conform/rejection.ts';
 import { prngStream } from '../../src/base/prng.ts';
-import type { ProtocolAct, ProtocolEvent } from '../../src/base/protocol-event.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
@@ -16,6 +15,7 @@ import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts'
 import { withFaultsOf } from '../../src/jobs/runs/known-bug.ts';
 import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 import { aimedEntries } from '../../src/systems/zookeeper/zoo.ts';
+import type { ProtocolAct, ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import { workloads } from '../../workloads/index.ts';
 import { mutated, mutations } from './conform-mutations.ts';
 

@@ -1,7 +1,6 @@
 /** Simulated ensembles delete containers and nodes with a TTL when they are due, and never earlier. */
 import { expect, test } from 'vitest';
 import { zk } from '../../src/api/client.ts';
-import { formatHex } from '../../src/base/zxid.ts';
 import type { Checker } from '../../src/checker/checker.ts';
 import { Findings } from '../../src/checker/report.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
@@ -9,6 +8,7 @@ import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureNode,
   finalReads,

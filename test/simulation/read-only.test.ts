@@ -1,12 +1,12 @@
 /** Servers without a leader serve reads: old data, but only what was committed, and never a write. */
 import { expect, test } from 'vitest';
 import { zk } from '../../src/api/client.ts';
-import { formatHex } from '../../src/base/zxid.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { PlanFault } from '../../src/harness/plan/plan.ts';
 import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureNode,
   finalReads,

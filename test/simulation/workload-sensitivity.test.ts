@@ -3,12 +3,12 @@
  * put into the history of a good run, is found by its name.
  */
 import { describe, expect, test } from 'vitest';
-import { formatHex, parseHex } from '../../src/base/zxid.ts';
 import type { HistoryEntry } from '../../src/checker/history.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import { formatHex, parseHex } from '../../src/wire/zxid.ts';
 import { workloads } from '../../workloads/index.ts';
 
 type Entry = { -readonly [K in keyof HistoryEntry]: HistoryEntry[K] };

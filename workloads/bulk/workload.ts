@@ -7,13 +7,13 @@
  *   pipeline      {requests}     so many small writes and reads, and a small write
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ensureNode, keyOf, numberParam, operationsOf, planClients } from '../shared/operations.ts';
 
 type ZkRequest = Parameters<typeof zk.pipeline>[0][number];

@@ -5,7 +5,6 @@
  * changes are those that publishers saw acknowledged and those that a client read.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { pairOperations } from '../../src/checker/pairing.ts';
@@ -15,6 +14,7 @@ import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 import { momentsOf, type View, viewsOf } from '../shared/checks/views.ts';

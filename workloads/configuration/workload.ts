@@ -11,7 +11,6 @@
  * `confirmed`. Keys are the nodes' paths. Every value is published at most once.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
@@ -21,6 +20,7 @@ import type {
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureNode,
   ensureSyncNodes,

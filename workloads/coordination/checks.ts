@@ -3,7 +3,6 @@
  * that no clock is compared.
  */
 
-import { parseHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
@@ -12,6 +11,7 @@ import { inClauses } from '../../src/checker/wording.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { parseHex } from '../../src/wire/zxid.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 import { withOperations } from '../shared/checks/with-operations.ts';

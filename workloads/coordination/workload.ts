@@ -15,7 +15,6 @@
  * `passed`, it found the gate open, or that all other members had left. `wrong`: what the client itself found to be wrong.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import {
   closeBarrier,
   enterDoubleBarrier,
@@ -39,6 +38,7 @@ import type {
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureSyncNodes,
   finalReads,

@@ -10,7 +10,6 @@
  * no answer is `info` and is not repeated. An increment that failed before its write is `fail`.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import {
   counterValue,
   increment,
@@ -20,6 +19,7 @@ import { zk } from '../../src/client/core/zk.ts';
 import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureNode,
   ensureSyncNodes,

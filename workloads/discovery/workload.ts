@@ -3,7 +3,6 @@
  * belongs to one node, as in a site that has one. `src/checker/discovery/read.ts` lists the operations.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { NOT_REGISTERED, REGISTERED } from '../../src/checker/discovery/read.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { register, withdraw } from '../../src/client/core/recipes/registration.ts';
@@ -18,6 +17,7 @@ import type {
 import type { Plan, PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ensureNode } from '../shared/operations.ts';
 import { discoveryCheckers, type RegistryPromises } from './checks.ts';
 

@@ -8,7 +8,6 @@
  * are checked like those of lock holders (holds.ts).
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/checker/report.ts';
@@ -18,6 +17,7 @@ import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { checkHoldProgress } from '../shared/checks/hold-progress.ts';
 import { checkHolds, grantsOf, type HoldNames } from '../shared/checks/holds.ts';
 import { layers, promises } from '../shared/checks/promises.ts';

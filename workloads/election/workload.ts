@@ -18,7 +18,6 @@
  * read of the record. Tokens and beliefs are those of fenced-lock.ts. All but the last two have the key `election`.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import {
   asLeader,
@@ -35,6 +34,7 @@ import type {
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { beliefOf, type Holding, holdingOf, lastBeliefOf, tokenOf } from '../shared/holding.ts';
 import {
   ensureNode,

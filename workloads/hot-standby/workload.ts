@@ -26,7 +26,6 @@
  *   fails    it does not arrive, and no other method helps: the controller gives up its session and stands again later
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import type { ActiveNodeInfo } from '../../src/client/core/recipes/active-node-info.ts';
 import {
   readActiveNodeInfo,
@@ -52,6 +51,7 @@ import type { Service } from '../../src/harness/interfaces/world.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { type Draft, finalReads, operationsOf, planClients } from '../shared/operations.ts';
 import { hotStandbyCheckers, hotStandbyGoals } from './checks.ts';
 import {

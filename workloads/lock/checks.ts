@@ -6,7 +6,6 @@
  * checked by holds.ts.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { pairOperations } from '../../src/checker/pairing.ts';
@@ -17,6 +16,7 @@ import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { checkHoldProgress } from '../shared/checks/hold-progress.ts';
 import {
   checkHolds,

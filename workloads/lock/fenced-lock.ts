@@ -28,7 +28,6 @@
  * that was paused just before the use. The other uses stop at the end of their belief.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { acquireLock, type LockMode, releaseLock } from '../../src/client/core/recipes/lock.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import type {
@@ -39,6 +38,7 @@ import type {
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { beliefOf, type Holding, holdingOf, lastBeliefOf, tokenOf } from '../shared/holding.ts';
 import {
   type Draft,

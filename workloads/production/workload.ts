@@ -11,7 +11,6 @@
  */
 import type { Prng } from '../../src/base/prng.ts';
 import { messageOf } from '../../src/base/thrown.ts';
-import { formatHex } from '../../src/base/zxid.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import type {
@@ -30,6 +29,7 @@ import {
   SMALL_NODE,
   type Writes,
 } from '../../src/systems/zookeeper/scenarios/production-writes.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { protocolAnswers } from '../protocol/checks.ts';
 import { RawSession } from '../protocol/raw-session.ts';
 import { Disturbed, Visit, WrongAnswer } from '../protocol/visit.ts';

@@ -1,5 +1,5 @@
 /** A learner on a plain socket. It is not a member, and sends only what its visit asks for. */
-import { epochOf, zxidFrom, zxidOf } from '../../src/base/zxid.ts';
+
 import { zk } from '../../src/client/core/zk.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -12,6 +12,7 @@ import {
   type SentPacket,
   tryReadPacket,
 } from '../../src/wire/quorum.ts';
+import { epochOf, zxidFrom, zxidOf } from '../../src/wire/zxid.ts';
 import { ROOT } from './fixtures.ts';
 import { expectEqual, type Link, type Visit } from './visit.ts';
 

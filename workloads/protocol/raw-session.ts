@@ -1,5 +1,5 @@
 /** A session on a plain socket. It sends no pings and never reconnects. */
-import { formatHex } from '../../src/base/zxid.ts';
+
 import type { Program } from '../../src/program/program.ts';
 import {
   ConnectRequest,
@@ -15,6 +15,7 @@ import {
 import { type ErrorName, errorName } from '../../src/wire/error-code.ts';
 import { FrameReader } from '../../src/wire/frame-reader.ts';
 import { decode, type JuteReader } from '../../src/wire/jute.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ROOT } from './fixtures.ts';
 import { login, type RawRequest, request } from './requests.ts';
 import { Disturbed, expectEqual, type Link, type Visit } from './visit.ts';

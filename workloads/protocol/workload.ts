@@ -3,7 +3,7 @@
  * on plain sockets and compares each answer (`visits.ts`). Under faults a visit may break off. The final phase runs every kind
  * of visit, and there each must reach its end.
  */
-import { formatHex } from '../../src/base/zxid.ts';
+
 import { zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
@@ -15,6 +15,7 @@ import type { Program } from '../../src/program/program.ts';
 import { zookeeperWithRules } from '../../src/systems/zookeeper/nodes/client-rules.ts';
 import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import { MalformedError } from '../../src/wire/jute.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureNode,
   finalReads,

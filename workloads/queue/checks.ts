@@ -8,7 +8,6 @@
  * which session took the item, it must have been the session of that take.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { duplicate } from '../../src/checker/jepsen/elements.ts';
@@ -20,6 +19,7 @@ import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 import { withOperations } from '../shared/checks/with-operations.ts';

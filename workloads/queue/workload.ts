@@ -11,13 +11,13 @@
  * got no answer is `info`. Every value is put at most once. All but the last two have the key `queue`.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { put, type QueueItem, take } from '../../src/client/core/recipes/queue.ts';
 import { toText, zk } from '../../src/client/core/zk.ts';
 import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ensureNode, finalReads, operationsOf, planClients } from '../shared/operations.ts';
 import { queueCheckers } from './checks.ts';
 

@@ -17,12 +17,12 @@
  * becomes too long for the search for a linearization.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { toText, zk } from '../../src/client/core/zk.ts';
 import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   type Draft,
   ensureNode,

@@ -12,7 +12,6 @@
  * A provider is alive at least as long as its session gets answers, or until it withdraws.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { pairOperations } from '../../src/checker/pairing.ts';
@@ -23,6 +22,7 @@ import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/fina
 import { reportedCommits } from '../../src/systems/zookeeper/facts/commits.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 import { momentsOf, type View, viewsOf } from '../shared/checks/views.ts';

@@ -16,7 +16,6 @@
  * each client has one name for all its sessions.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import {
   type Registration,
@@ -32,6 +31,7 @@ import type {
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureNode,
   ensureSyncNodes,

@@ -1,9 +1,9 @@
 /** A client's data about its lock or leadership, and how long it may believe that it holds it. */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import type { HeldLock } from '../../src/client/core/recipes/lock.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import type { Program } from '../../src/program/program.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 
 export interface Holding<L extends HeldLock = HeldLock> {
   readonly lock: L;

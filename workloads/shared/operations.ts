@@ -3,7 +3,6 @@
  * the final phase.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { type Program, ZkError } from '../../src/client/core/program.ts';
 import { observe } from '../../src/client/core/recipes/observe.ts';
 import {
@@ -21,6 +20,7 @@ import type {
   WorkloadParams,
 } from '../../src/harness/interfaces/workload.ts';
 import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 
 export type Params = Readonly<Record<string, number | string>>;
 type Prng = ReturnType<WorkloadParams['prng']>;

@@ -12,7 +12,6 @@
  * `maker` names the object that made the ids. A new one begins with each session, and after each `give-back`.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { takeSegment } from '../../src/client/core/recipes/segment.ts';
 import { SnowflakeMaker } from '../../src/client/core/recipes/snowflake.ts';
@@ -25,6 +24,7 @@ import type {
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ensureNode, finalReads, keyOf, operationsOf, planClients } from '../shared/operations.ts';
 import { snowflakeCheckers } from './checks.ts';
 

@@ -4,7 +4,6 @@
  * missing. Single requests go through the methods of `zk`, as those of applications do.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import type { ZkRequest } from '../../src/client/core/program.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { part, toBytes, zk } from '../../src/client/core/zk.ts';
@@ -22,6 +21,7 @@ import { requestOf } from '../../src/systems/zookeeper/facts/session-journal.ts'
 import { KEEPER_ENTRY } from '../../src/systems/zookeeper/nodes/test-keeper.ts';
 import { type Acl, OPEN_ACL, Permission } from '../../src/wire/client/acl.ts';
 import { formatQuota, limitsPath, statsPath } from '../../src/wire/quota.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 
 /** All clients have their parts below this node. */
 export const APART = '/apart';

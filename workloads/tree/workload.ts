@@ -15,7 +15,6 @@
  *   /t/x…x1 …         never created; watched by names that together are larger than a request may be
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { part, zk } from '../../src/client/core/zk.ts';
 import type {
@@ -28,6 +27,7 @@ import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { Permission } from '../../src/wire/client/acl.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ensureNode, finalReads, operationsOf } from '../shared/operations.ts';
 import { APART, alone, aloneWithQuota, hasQuotas } from './alone.ts';
 import { treeCheckers } from './checks.ts';

@@ -2,7 +2,6 @@
  * Ids from one source: each is given once, and they grow with the zxids of their creation and with real time.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { clientOf, Findings, whenAndWhere } from '../../src/checker/report.ts';
@@ -12,6 +11,7 @@ import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 import { withOperations } from '../shared/checks/with-operations.ts';

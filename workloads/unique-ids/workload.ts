@@ -9,13 +9,13 @@
  * zxids and with real time. An operation without an answer may have used up ids, but has no other effect.
  */
 
-import { formatHex } from '../../src/base/zxid.ts';
 import { nextId } from '../../src/client/core/recipes/unique-id.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { formatHex } from '../../src/wire/zxid.ts';
 import { ensureNode, finalReads, keyOf, operationsOf, planClients } from '../shared/operations.ts';
 import { uniqueIdsCheckers } from './checks.ts';
 

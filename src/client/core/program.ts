@@ -7,7 +7,6 @@
  *   }
  */
 import { StacklessError } from '../../base/stackless-error.ts';
-import type { Zxid } from '../../base/zxid.ts';
 import type {
   Acl,
   AddWatchMode,
@@ -18,6 +17,7 @@ import type {
   WatcherType,
 } from '../../wire/client.ts';
 import type { ErrorName } from '../../wire/error-code.ts';
+import type { Zxid } from '../../wire/zxid.ts';
 
 export type CreateModeName =
   | 'persistent'

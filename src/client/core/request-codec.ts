@@ -2,7 +2,7 @@
  * Requests of programs ⇄ bytes. `create` always travels as create2, because only the Stat of its answer
  * has the exact czxid (a reply header may carry a later zxid), and `getChildren` as getChildren2.
  */
-import { zxidFrom } from '../../base/zxid.ts';
+
 import {
   type Acl,
   AddWatchMode,
@@ -38,6 +38,7 @@ import {
 } from '../../wire/client.ts';
 import { ErrorCode, errorName, errorRow, isDefinite } from '../../wire/error-code.ts';
 import type { JuteReader } from '../../wire/jute.ts';
+import { zxidFrom } from '../../wire/zxid.ts';
 import {
   type CreateModeName,
   type SessionView,

@@ -16,14 +16,6 @@
 import type { ConnectionEvent, ConnectionId } from '../../base/core.ts';
 import type { Disconnection, DisconnectionCause } from '../../base/disconnection.ts';
 import {
-  SESSION_NONE,
-  type SessionId,
-  sessionIdFrom,
-  ZXID_ZERO,
-  type Zxid,
-  zxidFrom,
-} from '../../base/zxid.ts';
-import {
   ConnectRequest,
   ConnectResponse,
   encodeFrame,
@@ -37,6 +29,14 @@ import {
   Xid,
 } from '../../wire/client.ts';
 import { decode, type JuteReader, MalformedError } from '../../wire/jute.ts';
+import {
+  SESSION_NONE,
+  type SessionId,
+  sessionIdFrom,
+  ZXID_ZERO,
+  type Zxid,
+  zxidFrom,
+} from '../../wire/zxid.ts';
 import { BetterServer, SEEK_TIMER } from './better-server.ts';
 import { Chroot } from './chroot.ts';
 import { HostList } from './host-list.ts';

@@ -4,8 +4,8 @@
  * server against its contract. The waits of programs for their watches are among them, to check the client. Paths are those that programs see, without the client's chroot.
  */
 import type { Disconnection } from '../../base/disconnection.ts';
-import type { SessionId, Zxid } from '../../base/zxid.ts';
 import type { WatcherEvent } from '../../wire/client.ts';
+import type { SessionId, Zxid } from '../../wire/zxid.ts';
 import type { WatchFired, WatchHandle, ZkError, ZkReply, ZkRequest } from './program.ts';
 import type { WatchBatch } from './watch-table.ts';
 

@@ -3,7 +3,6 @@
  * program of one call, with the answer's own type; errors arrive as thrown ZkErrors.
  */
 import { assert } from '../../base/assert.ts';
-import type { Zxid } from '../../base/zxid.ts';
 import {
   type Acl,
   AddWatchMode,
@@ -14,6 +13,7 @@ import {
   type Stat,
 } from '../../wire/client.ts';
 import { ErrorCode, errorRow } from '../../wire/error-code.ts';
+import type { Zxid } from '../../wire/zxid.ts';
 import {
   type ClientCall,
   type ConfigChange,

@@ -5,8 +5,8 @@
 
 import type { Core, Effects } from '../../base/core.ts';
 import { LogMessage } from '../../base/log-message.ts';
-import type { ProtocolState, RoleName } from '../../base/protocol-event.ts';
-import { formatHex, ZXID_NONE } from '../../base/zxid.ts';
+import type { ProtocolState, RoleName } from '../../wire/protocol-event.ts';
+import { formatHex, ZXID_NONE } from '../../wire/zxid.ts';
 import type { TreeAcls } from './access/acl.ts';
 import { ClientPort } from './clients/client-port.ts';
 import type { ServerConfig } from './context/config.ts';

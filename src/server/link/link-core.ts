@@ -4,7 +4,7 @@
  */
 import type { ConnectionEvent, ConnectionId, Core, Effects } from '../../base/core.ts';
 import type { CommandAnswer, ServerEffect, ServerEvent } from '../../base/server-core.ts';
-import { formatHex } from '../../base/zxid.ts';
+import { formatHex } from '../../wire/zxid.ts';
 import { Conversation, type DecideLoss } from './conversation.ts';
 import { matches, plainOpName, type ReplyMatch, type RequestPart } from './request-match.ts';
 import { QUIET_TIMEOUTS, type SeenSession, SessionEnder } from './session-ender.ts';

@@ -6,11 +6,11 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from
 import { basename, resolve } from 'node:path';
 import type { FileRequest, FileResult } from '../../base/file.ts';
 import { LogMessage } from '../../base/log-message.ts';
-import { formatHex, type Zxid, zxidFrom } from '../../base/zxid.ts';
 import { opName } from '../../wire/client.ts';
 import { SNAPSHOT_MAGIC, SnapshotDecoder, type SnapshotSink } from '../../wire/snapshot.ts';
 import { LOG_MAGIC } from '../../wire/storage.ts';
 import { decodeTxn, type Txn } from '../../wire/txn.ts';
+import { formatHex, type Zxid, zxidFrom } from '../../wire/zxid.ts';
 import type { ServerConfig } from '../core/context/config.ts';
 import { defaultThresholds } from '../core/context/thresholds.ts';
 import { decompress, startsLikeGzip } from '../core/storage/compression.ts';

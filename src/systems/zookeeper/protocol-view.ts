@@ -1,6 +1,7 @@
 /** How reports show the events of ZooKeeper's servers. */
-import type { ProtocolEvent } from '../../base/protocol-event.ts';
+
 import type { ProtocolView } from '../../harness/interfaces/protocol-view.ts';
+import type { ProtocolEvent } from '../../wire/protocol-event.ts';
 
 const LOGGED_ACTS = new Set<ProtocolEvent['act']>([
   'LeaderEstablished',

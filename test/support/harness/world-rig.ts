@@ -1,6 +1,5 @@
 /** A world of three real servers for tests: its tasks as promises, and what servers should come to. */
 import { expect } from 'vitest';
-import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { Program, ProgramOutcome } from '../../../src/client/core/program.ts';
 import type { AnswerTo, Question } from '../../../src/harness/interfaces/questions.ts';
 import type {
@@ -12,6 +11,7 @@ import type {
 } from '../../../src/harness/interfaces/world.ts';
 import { promised } from '../../../src/harness/support/promised.ts';
 import { collectExits } from '../../../src/harness/world/shared/listeners.ts';
+import type { ProtocolEvent } from '../../../src/wire/protocol-event.ts';
 
 export const rigCluster = {
   nodes: 3,

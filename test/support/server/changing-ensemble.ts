@@ -1,5 +1,5 @@
 /** A simulated ensemble whose members change while it runs. Servers 1 to `members` are in it at first, the others can join. */
-import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
+
 import { perform } from '../../../src/base/task.ts';
 import type { ConfigChange, Program, ProgramOutcome } from '../../../src/client/core/program.ts';
 import { toText, zk } from '../../../src/client/core/zk.ts';
@@ -13,6 +13,7 @@ import { parseProperties } from '../../../src/server/core/context/java-propertie
 import { parseQuorumGroups } from '../../../src/server/core/quorum/quorum-groups.ts';
 import { simulatedConfig } from '../../../src/systems/zookeeper/nodes/cluster.ts';
 import { zookeeperNodes } from '../../../src/systems/zookeeper/nodes/nodes.ts';
+import type { ProtocolEvent } from '../../../src/wire/protocol-event.ts';
 
 const TICK_MS = 200;
 /** Of the user `super` with the password `test`. */

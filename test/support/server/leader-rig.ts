@@ -6,7 +6,6 @@
 import { expect } from 'vitest';
 import type { ConnectionId } from '../../../src/base/core.ts';
 import { Prng } from '../../../src/base/prng.ts';
-import { type Zxid, zxidOf } from '../../../src/base/zxid.ts';
 import { ClientPort } from '../../../src/server/core/clients/client-port.ts';
 import type { ServerConfig } from '../../../src/server/core/context/config.ts';
 import type { CoreContext } from '../../../src/server/core/context/context.ts';
@@ -29,6 +28,7 @@ import {
   SNAPSHOT_SIGNATURE,
   tryReadPacket,
 } from '../../../src/wire/quorum.ts';
+import { type Zxid, zxidOf } from '../../../src/wire/zxid.ts';
 import { CrashDisk } from './crash-disk.ts';
 import { configOf } from './scripted-ensemble.ts';
 

@@ -2,7 +2,6 @@
  * A standalone pipeline without disk or sockets: requests in, replies out, commits when asked for.
  */
 import type { ConnectionId } from '../../../src/base/core.ts';
-import { type Zxid, zxidFrom } from '../../../src/base/zxid.ts';
 import { Prep, type Prepared } from '../../../src/server/core/pipeline/prep.ts';
 import type { Origin, Request } from '../../../src/server/core/pipeline/request.ts';
 import { type Applied, Database } from '../../../src/server/core/tree/database.ts';
@@ -21,6 +20,7 @@ import {
 } from '../../../src/wire/client.ts';
 import { type Codec, encode } from '../../../src/wire/jute.ts';
 import { decodeTxn, type Txn } from '../../../src/wire/txn.ts';
+import { type Zxid, zxidFrom } from '../../../src/wire/zxid.ts';
 
 export const SESSION = 0x0100000000000001n;
 export const CONNECTION = 1 as ConnectionId;

@@ -5,7 +5,6 @@
  */
 import type { ConnectionId } from '../../../src/base/core.ts';
 import type { FileRequest } from '../../../src/base/file.ts';
-import { formatHex } from '../../../src/base/zxid.ts';
 import { defaultConfig, type ServerConfig } from '../../../src/server/core/context/config.ts';
 import type { ServerEffect, ServerInput } from '../../../src/server/core/context/seam.ts';
 import { Server } from '../../../src/server/core/server.ts';
@@ -20,6 +19,7 @@ import {
 } from '../../../src/wire/quorum.ts';
 import { SnapshotDecoder } from '../../../src/wire/storage.ts';
 import { decodeTxn } from '../../../src/wire/txn.ts';
+import { formatHex } from '../../../src/wire/zxid.ts';
 import type { CrashDisk } from './crash-disk.ts';
 
 const WALL_MS = 1_700_000_000_000;

@@ -6,7 +6,6 @@
 
 import type { FileRequest, FileResult } from '../../../src/base/file.ts';
 import { Prng } from '../../../src/base/prng.ts';
-import { ZXID_ZERO, type Zxid, zxidFrom } from '../../../src/base/zxid.ts';
 import { defaultConfig, type ServerConfig } from '../../../src/server/core/context/config.ts';
 import type { CoreContext } from '../../../src/server/core/context/context.ts';
 import { ServerMetrics } from '../../../src/server/core/context/server-metrics.ts';
@@ -19,6 +18,7 @@ import { Storage, type StorageTarget } from '../../../src/server/core/storage/st
 import { adler32 } from '../../../src/wire/checksum.ts';
 import { OPEN_ACL, OpCode } from '../../../src/wire/client.ts';
 import { encodeTxn, type Txn } from '../../../src/wire/txn.ts';
+import { ZXID_ZERO, type Zxid, zxidFrom } from '../../../src/wire/zxid.ts';
 import type { CrashDisk } from './crash-disk.ts';
 
 export interface HistoryEntry {

@@ -12,7 +12,7 @@ import {
   ZXID_NONE,
   zxidFrom,
   zxidOf,
-} from '../../../src/base/zxid.ts';
+} from '../../../src/wire/zxid.ts';
 
 describe('zxids and session ids', () => {
   test('split into epoch and counter', () => {

@@ -1,7 +1,8 @@
 /** What the catalogues of anomalies share: editing one entry, one disk, one event of a good run. */
-import { parseHex } from '../../../src/base/zxid.ts';
+
 import type { HistoryEntry } from '../../../src/checker/history.ts';
 import type { LoggedTxn, ServerDisk } from '../../../src/systems/zookeeper/facts/server-disk.ts';
+import { parseHex } from '../../../src/wire/zxid.ts';
 import type { Run } from '../systems/zookeeper/checkers/good-run.ts';
 
 export interface InjectedAnomaly {

@@ -3,8 +3,8 @@
  * where the run offers no place for it.
  */
 
-import { formatHex, parseHex } from '../../../src/base/zxid.ts';
 import type { LoggedTxn } from '../../../src/systems/zookeeper/facts/server-disk.ts';
+import { formatHex, parseHex } from '../../../src/wire/zxid.ts';
 import {
   all,
   editArgs,

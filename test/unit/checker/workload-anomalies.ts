@@ -3,8 +3,8 @@
  * where the run offers no place for it.
  */
 
-import { formatHex, parseHex } from '../../../src/base/zxid.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
+import { formatHex, parseHex } from '../../../src/wire/zxid.ts';
 import type { Run } from '../systems/zookeeper/checkers/good-run.ts';
 import { editEntry, type InjectedAnomaly, okOf, valueOf } from './anomaly-tools.ts';
 

@@ -6,7 +6,6 @@
  */
 
 import { type Prng, prngStream } from '../../../src/base/prng.ts';
-import { type SessionId, zxidFrom } from '../../../src/base/zxid.ts';
 import {
   CancelledError,
   type ClientCall,
@@ -26,6 +25,7 @@ import {
   type Stat,
 } from '../../../src/wire/client.ts';
 import { ErrorCode, type ErrorName, isDefinite } from '../../../src/wire/error-code.ts';
+import { type SessionId, zxidFrom } from '../../../src/wire/zxid.ts';
 
 interface Node {
   data: Uint8Array | null;

@@ -1,13 +1,13 @@
 /** A made-up run of any size for tests of the report: three servers, two faults, one lost write. */
 
 import { prngStream } from '../../../src/base/prng.ts';
-import type { ProtocolActs, ProtocolEvent, RoleName } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
 import type { FaultRecord, RunResult, Verdict } from '../../../src/harness/interfaces/result.ts';
 import { propertyOf } from '../../../src/harness/judge/failure-groups.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type { PortfolioReportInput, ReportInput, TimedEvent } from '../../../src/report/input.ts';
 import { protocolView } from '../../../src/systems/zookeeper/protocol-view.ts';
+import type { ProtocolActs, ProtocolEvent, RoleName } from '../../../src/wire/protocol-event.ts';
 
 const MS = 1_000_000;
 

@@ -1,7 +1,6 @@
 /** A peer that breaks the protocol loses its connection. It reaches no assertion. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ZXID_ZERO, type Zxid, zxidOf } from '../../../src/base/zxid.ts';
 import { OpCode } from '../../../src/wire/client.ts';
 import { encode, int } from '../../../src/wire/jute.ts';
 import {
@@ -11,6 +10,7 @@ import {
   RevalidateRequest,
 } from '../../../src/wire/quorum.ts';
 import { encodeTxn } from '../../../src/wire/txn.ts';
+import { ZXID_ZERO, type Zxid, zxidOf } from '../../../src/wire/zxid.ts';
 import { FollowerRig, LeaderRig } from '../../support/server/leader-rig.ts';
 
 const { ack, commit, diff, inform, newLeader, proposal, snap, trunc, upToDate } = PacketType;

@@ -172,6 +172,9 @@ function layerBreaches(files: readonly SourceFile[]): string[] {
       if (room === undefined || targetRoom === undefined || targetRoom === room) return [];
       // The harness judges by a user's model, so it may import the model checker, but none of the models.
       if (room === 'src/harness/' && target.startsWith('spec/kernel/')) return [];
+      // The models follow the server's events, but share no code with its protocols.
+      if (room === 'spec/conform/' && /^src\/wire\/(zxid|protocol-event)\.ts$/.test(target))
+        return [];
       const mayImport: readonly Room[] = allowed[room];
       return mayImport.includes(targetRoom) ? [] : [`${file.path} → ${target}`];
     });
@@ -186,6 +189,18 @@ function importsOfEntryPoints(files: readonly SourceFile[]): string[] {
       .filter((target) => target.startsWith('src/api/') && !path.startsWith('src/api/'))
       .map((target) => `${path} → ${target}`),
   );
+}
+
+const isMigration = (path: string): boolean => path.startsWith('src/harness/store/migrations/');
+
+/** Finds the words also as parts of names, such as `leaderSid` and `TICK_TIME_MS`. */
+function zookeeperWords(files: readonly SourceFile[]): string[] {
+  return files.flatMap(({ path, text }) => {
+    if (!/^src\/(base|checker|harness|jobs|report)\//.test(path) || isMigration(path)) return [];
+    const words = text.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
+    const word = /zxid|learner|\bsids?\b|\btick time\b/i.exec(words)?.[0];
+    return word === undefined ? [] : [`${path}: ${word}`];
+  });
 }
 
 /** The members that an interface declares itself, and all with those that it inherits. */
@@ -269,17 +284,15 @@ describe('the house is tidy', () => {
 
   test('the harness, the jobs and the checkers know no system', () => {
     const problems = sources.flatMap(({ path, text }) => {
-      if (!/^src\/(harness|jobs|checker)\//.test(path)) return [];
-      const word = /zookeeper|znode|zxid/i.exec(text)?.[0];
+      if (!/^src\/(harness|jobs|checker)\//.test(path) || isMigration(path)) return [];
+      const word = /zookeeper|znode/i.exec(text)?.[0];
       return word === undefined ? [] : [`${path}: ${word}`];
     });
     expect(problems).toEqual([]);
   });
 
-  test("the worlds use none of ZooKeeper's words", () => {
-    const words = /\bsids?(\b|[A-Z_])|Sids?(\b|[A-Z])|[zZ]xid|[lL]earner|[tT]ick_?[tT]ime/;
-    const worlds = sources.filter(({ path }) => path.startsWith('src/harness/world/'));
-    expect(worlds.filter(({ text }) => words.test(text)).map(({ path }) => path)).toEqual([]);
+  test("shared code uses none of ZooKeeper's words", () => {
+    expect(zookeeperWords(sources)).toEqual([]);
   });
 
   test('no source imports an entry point', () => {
@@ -369,6 +382,11 @@ describe('the tidy test can fail', () => {
       file(one, text),
     );
     expect(layerBreaches(files)).toHaveLength(2);
+  });
+
+  test("on a word of ZooKeeper's in shared code", () => {
+    const found = (text: string) => zookeeperWords([file('src/harness/x.ts', text)]).length;
+    expect(['leaderSid', 'TICK_TIME_MS', 'tickTimeMs', 'side'].map(found)).toEqual([1, 1, 1, 0]);
   });
 
   test('on an import of an entry point', () => {

@@ -1,6 +1,5 @@
 /** Log entries: recorded bytes, and every way in which a log file can end. */
 import { describe, expect, it } from 'vitest';
-import { zxidOf } from '../../../src/base/zxid.ts';
 import { adler32, crc32 } from '../../../src/wire/checksum.ts';
 import {
   decodeEpoch,
@@ -12,6 +11,7 @@ import {
   LogReader,
 } from '../../../src/wire/storage.ts';
 import { decodeTxn, encodeTxn } from '../../../src/wire/txn.ts';
+import { zxidOf } from '../../../src/wire/zxid.ts';
 
 const hex = (text: string): Uint8Array =>
   Uint8Array.from(text.replace(/\s/g, '').match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));

@@ -10,7 +10,6 @@
  *    one. Free means that no client holds the lock, and that no client that vanished can still be in the queue.
  */
 
-import { formatHex } from '../../../src/base/zxid.ts';
 import { checkSafely } from '../../../src/checker/compose.ts';
 import type { Operation } from '../../../src/checker/history.ts';
 import { clientOf, Findings, formatTime } from '../../../src/checker/report.ts';
@@ -22,6 +21,7 @@ import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/s
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
 import { hasJournal, sessionsOf } from '../../../src/systems/zookeeper/facts/sessions.ts';
 import { isEpochUsedUp, termsOf } from '../../../src/systems/zookeeper/facts/terms.ts';
+import { formatHex } from '../../../src/wire/zxid.ts';
 import { type Grant, grantsOf, type HoldNames } from './holds.ts';
 import { nodesLeftBehind, type QueueNode, queuedTwice } from './queue-nodes.ts';
 

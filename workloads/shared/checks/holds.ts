@@ -12,7 +12,6 @@
  * Shared grants exclude only exclusive ones, not each other.
  */
 
-import { formatHex } from '../../../src/base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
 import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
@@ -21,6 +20,7 @@ import { factsOf } from '../../../src/harness/facts/facts.ts';
 import type { FactSource } from '../../../src/harness/facts/faults.ts';
 import type { Timeline } from '../../../src/harness/facts/timeline.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
+import { formatHex } from '../../../src/wire/zxid.ts';
 
 /** Names of the workload's operations. */
 export interface HoldNames {

@@ -4,7 +4,6 @@
  * `-read-`.
  */
 
-import { formatHex } from '../../../src/base/zxid.ts';
 import type { Operation } from '../../../src/checker/history.ts';
 import type { RecoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
@@ -12,6 +11,7 @@ import type { PlainWrite } from '../../../src/systems/zookeeper/contract/plain-t
 import { storedTxns } from '../../../src/systems/zookeeper/facts/commits.ts';
 import type { LoggedTxn, ServerDisk } from '../../../src/systems/zookeeper/facts/server-disk.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
+import { formatHex } from '../../../src/wire/zxid.ts';
 import type { Grant } from './holds.ts';
 
 export interface QueueNode {

@@ -9,7 +9,6 @@
  * the time and no fault was active.
  */
 
-import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
 import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
@@ -18,6 +17,7 @@ import { CRASHED } from '../../../src/harness/run/client-runner.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 import { quietTerms } from '../../../src/systems/zookeeper/facts/quiet-terms.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
+import type { ProtocolEvent } from '../../../src/wire/protocol-event.ts';
 
 const droppedBy: ReadonlySet<string> = new Set(['timeout', CRASHED]);
 const NO_QUIET = 'dropped sessions that no leader had the quiet to expire';

@@ -5,13 +5,13 @@
  */
 import { setMaxListeners } from 'node:events';
 import { createInterface, type Interface } from 'node:readline/promises';
-import { formatHex } from '../../../base/zxid.ts';
 import { commandLine, readVersion } from '../../../build/installation.ts';
 import { type ConnectOptions, ZooKeeper } from '../../../client/client.ts';
 import { type WatchFired, ZkError } from '../../../client/core/program.ts';
 import { ExitCode } from '../../../harness/interfaces/result.ts';
 import { shellWord } from '../../../harness/support/shell-word.ts';
 import { CommandError, EnvironmentError, UsageError } from '../../../jobs/summary/errors.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { parseDuration } from '../../shared/arguments.ts';
 import { DEFAULT_ADDRESS } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -1,10 +1,11 @@
 /** The texts of `umpire client`: its command lines, and output as zkCli prints it. */
-import { formatHex } from '../../../base/zxid.ts';
+
 import type { WatchFired, ZkError } from '../../../client/core/program.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
 import type { Acl } from '../../../wire/client/acl.ts';
 import type { Stat } from '../../../wire/client/stat.ts';
 import { permissionLetters, permissionText } from '../../../wire/client.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 
 /** Cuts a line into words. A word with spaces stands in single or double quotes. */
 export function wordsOf(line: string): string[] {

@@ -2,7 +2,6 @@
 import { closeSync, fsyncSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { messageOf } from '../../../base/thrown.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { CommandError, EnvironmentError } from '../../../jobs/summary/errors.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';
 import { directoriesOf, readCatalog } from '../../../server/core/storage/directory.ts';
@@ -10,6 +9,7 @@ import { CUT_MESSAGE, recoverDirectory } from '../../../server/core/storage/reco
 import { Database } from '../../../server/core/tree/database.ts';
 import { execute } from '../../../server/tools/data-files.ts';
 import { encodeSnapshotFile } from '../../../wire/snapshot.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export interface ExportOptions {

@@ -1,6 +1,5 @@
 /** `umpire server salvage`: lets a server with damaged files start again, with the part of its history that is whole. */
 import type { FileOperationId, FileResult } from '../../../base/file.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { CommandError, UsageError } from '../../../jobs/summary/errors.ts';
 import {
   clientAddressOf,
@@ -16,6 +15,7 @@ import { Files } from '../../../server/runtime/disk/files.ts';
 import { portProblem } from '../../../server/runtime/net/free-ports.ts';
 import { RESTORE_ADVICE } from '../../../server/runtime/startup-error.ts';
 import { checkData } from '../../../server/tools/data-files.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 const NOT_SALVAGED = 1;

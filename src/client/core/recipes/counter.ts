@@ -4,7 +4,7 @@
  * counted. Then the error is thrown and the write is not repeated, because a second try could count twice.
  */
 
-import type { Zxid } from '../../../base/zxid.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import { toText, type Zk } from '../zk.ts';
 import { requireComparable } from './counter-end.ts';

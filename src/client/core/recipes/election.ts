@@ -6,8 +6,9 @@
  * outside of ZooKeeper.
  * Upstream: LeaderElectionSupport of ZooKeeper's recipes, Curator's LeaderLatch.
  */
-import { formatHex, parseHex, type Zxid, zxidFrom } from '../../../base/zxid.ts';
+
 import type { MultiOperation } from '../../../wire/client.ts';
+import { formatHex, parseHex, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { Program } from '../program.ts';
 import { type MultiAnswer, part, toText, type Zk } from '../zk.ts';
 import { acquireLock, type HeldLock, type ReleaseOutcome, releaseLock } from './lock.ts';

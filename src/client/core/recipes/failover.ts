@@ -16,7 +16,7 @@
  * too, as the journals of HDFS do.
  * Upstream: ActiveStandbyElector and ZKFailoverController of Apache Hadoop.
  */
-import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { Program } from '../program.ts';
 import type { Zk } from '../zk.ts';
 import { hasCode, retried } from './retry.ts';

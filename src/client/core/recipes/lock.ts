@@ -18,7 +18,7 @@
  * Upstream: Curator's LockInternals, kazoo's Lock, the shared locks of ZooKeeper's recipes page.
  */
 
-import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import type { Zk } from '../zk.ts';
 import { byCreation, isAtEnd } from './counter-end.ts';

@@ -10,7 +10,7 @@
  * holds for this server.
  * Upstream: Curator's NodeCache and PathChildrenCache, kazoo's DataWatch and ChildrenWatch.
  */
-import type { Zxid } from '../../../base/zxid.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import type { Answer, NodeData, Watched, Zk } from '../zk.ts';
 import { hasCode, retried } from './retry.ts';

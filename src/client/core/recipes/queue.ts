@@ -11,7 +11,7 @@
  * Upstream: DistributedQueue of ZooKeeper's recipes, kazoo's Queue.
  */
 
-import type { Zxid } from '../../../base/zxid.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import type { Program } from '../program.ts';
 import { type Bytes, part, toBytes, type Zk } from '../zk.ts';
 import { byCreation, explainingEnd, isAtEnd } from './counter-end.ts';

@@ -9,7 +9,7 @@
  * `keepRegistered` replaces the node.
  * Upstream: Curator's ServiceDiscovery, kazoo's Party.
  */
-import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import { type Bytes, part, toBytes, type Zk } from '../zk.ts';
 import { hasCode, type Removal, removeOwn, retried } from './retry.ts';

@@ -1,5 +1,5 @@
 /** Functions that recipes share: errors by their code, and requests that may be repeated. */
-import { ZXID_NONE, type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { ZXID_NONE, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import type { Zk } from '../zk.ts';
 

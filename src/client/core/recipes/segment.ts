@@ -4,7 +4,7 @@
  * Upstream: the segment mode of Leaf.
  */
 
-import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { Program } from '../program.ts';
 import type { Zk } from '../zk.ts';
 import { counterValue } from './counter.ts';

@@ -6,7 +6,7 @@
  * Upstream: the sequence nodes of ZooKeeper's programmer's guide.
  */
 
-import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { Program } from '../program.ts';
 import type { Zk } from '../zk.ts';
 import { explainingEnd, isAtEnd, sequenceUsedUp } from './counter-end.ts';

@@ -2,8 +2,9 @@
  * Lines of the audit log: each change that a client of this server asked for, with its outcome, and each ephemeral
  * node that ended with its session. Upstream: AuditHelper, ZKAuditProvider.
  */
-import { formatHex } from '../../../base/zxid.ts';
+
 import { type Acl, CreateMode, type Id, OpCode, permissionText } from '../../../wire/client.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { authScheme } from '../access/auth.ts';
 import type { CoreContext } from '../context/context.ts';
 import { type Operation, readMulti, readOperation } from '../pipeline/operation.ts';

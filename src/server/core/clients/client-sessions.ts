@@ -2,10 +2,11 @@
  * The sessions of this server's clients: the handshake that creates or resumes one, and the touches that keep it alive.
  * Upstream: ZooKeeperServer.processConnectRequest.
  */
-import { formatHex } from '../../../base/zxid.ts';
+
 import { ConnectRequest, ConnectResponse, encodeFrame, OpCode } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import { encode, int, JuteReader } from '../../../wire/jute.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { ServerMetrics } from '../context/server-metrics.ts';
 import type { LocalRequest, LocalRequests } from '../pipeline/local-requests.ts';

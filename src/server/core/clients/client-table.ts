@@ -6,7 +6,7 @@
 import type { ConnectionId } from '../../../base/core.ts';
 import type { DropCode } from '../../../base/disconnection.ts';
 import { TransientMap } from '../../../base/transient-map.ts';
-import { formatHex } from '../../../base/zxid.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { Holdings } from '../context/holdings.ts';
 import type { ServerMetrics } from '../context/server-metrics.ts';

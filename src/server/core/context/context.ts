@@ -6,7 +6,7 @@
 import type { ConnectionId } from '../../../base/core.ts';
 import type { FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { ProtocolAct, ProtocolActs, RoleEndCause } from '../../../base/protocol-event.ts';
+import type { ProtocolAct, ProtocolActs, RoleEndCause } from '../../../wire/protocol-event.ts';
 import type { ServerConfig } from './config.ts';
 import type { LogLevel } from './seam.ts';
 import type { ServerMetrics } from './server-metrics.ts';

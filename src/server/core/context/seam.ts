@@ -1,6 +1,7 @@
 /** The seam of this server: that of every server core, with its own protocol events. */
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+
 import type { ServerEffect as AnyServerEffect } from '../../../base/server-core.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 
 export type {
   CommandAnswer,

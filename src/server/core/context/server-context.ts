@@ -8,15 +8,15 @@ import { assert } from '../../../base/assert.ts';
 import type { ConnectionId, Effects } from '../../../base/core.ts';
 import type { FileEvent, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import { type Prng, prngStream } from '../../../base/prng.ts';
+import { TransientMap } from '../../../base/transient-map.ts';
 import {
   PROTOCOL_EVENT_VERSION,
   type ProtocolAct,
   type ProtocolEvent,
   type ProtocolState,
   type RoleEndCause,
-} from '../../../base/protocol-event.ts';
-import { TransientMap } from '../../../base/transient-map.ts';
-import { formatHex } from '../../../base/zxid.ts';
+} from '../../../wire/protocol-event.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { ServerConfig } from './config.ts';
 import type { CoreContext, TraceArgs } from './context.ts';
 import type { Holdings } from './holdings.ts';

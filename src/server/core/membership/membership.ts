@@ -17,7 +17,7 @@
  * Upstream: QuorumPeer (quorumVerifier, lastSeenQuorumVerifier).
  */
 import { assert } from '../../../base/assert.ts';
-import type { Zxid } from '../../../base/zxid.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import type { ServerAddress } from '../context/config.ts';
 import type { QuorumVerifier } from '../quorum/quorum-verifier.ts';
 import type { MembershipFiles } from './membership-files.ts';

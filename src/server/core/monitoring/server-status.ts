@@ -2,7 +2,7 @@
  * The state of a server, as the four-letter words, the admin server and the metrics print it.
  * Upstream: ServerStats, ZooKeeperServerBean.
  */
-import type { RoleName } from '../../../base/protocol-event.ts';
+import type { RoleName } from '../../../wire/protocol-event.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import type { ServerConfig } from '../context/config.ts';

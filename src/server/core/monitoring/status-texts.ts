@@ -2,8 +2,9 @@
  * The texts of the four-letter words, made from the status of a server. Names, order and spelling are
  * upstream's, because scripts and dashboards parse them.
  */
-import { formatHex } from '../../../base/zxid.ts';
+
 import { OpCode } from '../../../wire/client.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { ServerConfig } from '../context/config.ts';
 import { QuorumVerifier } from '../quorum/quorum-verifier.ts';
 import { monitorPairs } from './monitor-values.ts';

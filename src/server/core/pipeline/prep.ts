@@ -5,7 +5,6 @@
  * Upstream: PrepRequestProcessor.
  */
 
-import type { Zxid } from '../../../base/zxid.ts';
 import { CreateSessionTxn, OpCode, ReconfigRequest } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import {
@@ -15,6 +14,7 @@ import {
   type Txn,
   type TxnBody,
 } from '../../../wire/txn.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import { asSuperUser } from '../access/acl.ts';
 import type { Holdings } from '../context/holdings.ts';
 import type { Database } from '../tree/database.ts';

@@ -8,7 +8,7 @@
  * Until a quorum has the data, the others can go on with the old history. So a member answers only when it has joined a quorum.
  * Upstream: Commands.SnapshotCommand, Commands.RestoreCommand.
  */
-import { EPOCH_MAX, epochOf, formatHex, type Zxid, zxidOf } from '../../../base/zxid.ts';
+import { EPOCH_MAX, epochOf, formatHex, type Zxid, zxidOf } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { CommandAnswer } from '../context/seam.ts';
 import { EPOCH_GAP } from '../storage/restored-epoch.ts';

@@ -3,7 +3,7 @@
  * A learner then leaves, and comes back to the same leader for a snapshot. An election could make its own history win.
  */
 import { LogMessage } from '../../../base/log-message.ts';
-import { formatHex, type Zxid } from '../../../base/zxid.ts';
+import { formatHex, type Zxid } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 
 export const DIVERGED = "the tree differs from the leader's";

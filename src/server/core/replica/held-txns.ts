@@ -7,8 +7,8 @@
  * see a state that is up to one tick older.
  */
 
-import { ZXID_NONE, ZXID_ZERO, type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import { encodeTxn, type Txn } from '../../../wire/txn.ts';
+import { ZXID_NONE, ZXID_ZERO, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import { thresholdsOf } from '../context/thresholds.ts';
 import type { Storage, StorageTarget } from '../storage/storage.ts';

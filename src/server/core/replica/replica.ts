@@ -5,9 +5,9 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { formatHex, type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import { opName } from '../../../wire/client.ts';
 import type { Txn, TxnHeader } from '../../../wire/txn.ts';
+import { formatHex, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import { thresholdsOf } from '../context/thresholds.ts';
 import type { LocalRequest } from '../pipeline/local-requests.ts';

@@ -8,7 +8,7 @@
  * Therefore the ids start at the server's clock or above every id in the database, whichever is higher.
  * Upstream: SessionTrackerImpl.initializeNextSessionId, ZooKeeperServer.generatePasswd.
  */
-import { type SessionId, sessionIdFrom } from '../../../base/zxid.ts';
+import { type SessionId, sessionIdFrom } from '../../../wire/zxid.ts';
 import { CONTAINER_OWNER, ownerKind, TTL_MAX_MS } from '../tree/znode.ts';
 
 const SERVER_SHIFT = 56n;

@@ -3,7 +3,7 @@
  * show which of its last transactions were committed. Only servers with read-only mode write this file. Upstream has no such
  * file, and ignores it.
  */
-import { formatHex, parseHex, type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { formatHex, parseHex, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import { readAt, replaceFile, type Sequence, sizeOf } from './disk.ts';
 
 const NAME = 'committed';

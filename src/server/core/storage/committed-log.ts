@@ -10,7 +10,7 @@
 import { assert } from '../../../base/assert.ts';
 import { type Halves, halvesOf } from '../../../base/long.ts';
 import { setBytes } from '../../../base/slab.ts';
-import { type Zxid, zxidOf } from '../../../base/zxid.ts';
+import { type Zxid, zxidOf } from '../../../wire/zxid.ts';
 import { defaultThresholds } from '../context/thresholds.ts';
 
 export interface CommittedTxn {

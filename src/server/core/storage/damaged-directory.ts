@@ -2,7 +2,7 @@
  * The two ways out of a damaged data directory. A member of an ensemble empties it, and gets the data from a leader. An
  * operator salvages the part of the history that is whole. Both set the old files aside, and can be repeated after a crash.
  */
-import { epochOf, type Zxid } from '../../../base/zxid.ts';
+import { epochOf, type Zxid } from '../../../wire/zxid.ts';
 import { type Directories, readCatalog, snapshotName } from './directory.ts';
 import { flushDirectory, listNames, type Sequence } from './disk.ts';
 import { readEpoch, restoreEpochs } from './epoch-files.ts';

@@ -4,7 +4,7 @@
  * Upstream: Util, FileTxnSnapLog.
  */
 
-import { formatFileSuffix, parseHex, type Zxid, zxidFrom } from '../../../base/zxid.ts';
+import { formatFileSuffix, parseHex, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { ServerConfig } from '../context/config.ts';
 import { type Thresholds, thresholdsOf } from '../context/thresholds.ts';
 import { flushDirectory, listNames, type Sequence } from './disk.ts';

@@ -4,8 +4,8 @@
  * Upstream: QuorumPeer.loadDataBase, writeLongToFile.
  */
 import { assert } from '../../../base/assert.ts';
-import { epochOf, type Zxid } from '../../../base/zxid.ts';
 import { decodeEpoch, encodeEpoch } from '../../../wire/storage.ts';
+import { epochOf, type Zxid } from '../../../wire/zxid.ts';
 import { type Disk, flushFile, readAt, replaceFile, type Sequence, sizeOf } from './disk.ts';
 import type { Witness } from './witness-file.ts';
 

@@ -3,13 +3,13 @@
  * acknowledged. Every bad place before that group is damage, and cutting there would lose acknowledged transactions.
  */
 
-import { formatHex, type Zxid } from '../../../base/zxid.ts';
 import {
   decodeLogSeal,
   holdsLogEntry,
   LOG_HEADER_SIZE_BYTES,
   LOG_SEAL_SIZE_BYTES,
 } from '../../../wire/storage.ts';
+import { formatHex, type Zxid } from '../../../wire/zxid.ts';
 import type { Thresholds } from '../context/thresholds.ts';
 import { readAt, type Sequence } from './disk.ts';
 import { contentEnd, type WalkedLog } from './replay.ts';

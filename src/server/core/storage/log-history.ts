@@ -3,8 +3,8 @@
  * Upstream: ZKDatabase.getProposalsFromTxnLog.
  */
 
-import { counterOf, type Zxid } from '../../../base/zxid.ts';
 import type { LogEndReason } from '../../../wire/storage.ts';
+import { counterOf, type Zxid } from '../../../wire/zxid.ts';
 import type { CommittedTxn } from './committed-log.ts';
 import { type Directories, readCatalog } from './directory.ts';
 import { type Sequence, sizeOf } from './disk.ts';

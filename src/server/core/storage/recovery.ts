@@ -9,8 +9,8 @@
  * Upstream: ZKDatabase.loadDataBase, QuorumPeer.loadDataBase.
  */
 
-import { formatHex } from '../../../base/zxid.ts';
 import { LOG_HEADER_SIZE_BYTES } from '../../../wire/storage.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { canHeal } from '../quorum/can-heal.ts';
 import { type Catalog, type Directories, prepareDirectories, readCatalog } from './directory.ts';
 import {

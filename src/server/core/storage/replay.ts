@@ -8,15 +8,6 @@
  */
 
 import { LogMessage } from '../../../base/log-message.ts';
-import {
-  counterOf,
-  epochOf,
-  formatHex,
-  nextZxid,
-  ZXID_ZERO,
-  type Zxid,
-  zxidFrom,
-} from '../../../base/zxid.ts';
 import { MalformedError } from '../../../wire/jute.ts';
 import {
   LOG_HEADER_SIZE_BYTES,
@@ -30,6 +21,15 @@ import {
   type SnapshotTrailer,
 } from '../../../wire/storage.ts';
 import { DIGEST_VERSION, decodeTxn, type Txn } from '../../../wire/txn.ts';
+import {
+  counterOf,
+  epochOf,
+  formatHex,
+  nextZxid,
+  ZXID_ZERO,
+  type Zxid,
+  zxidFrom,
+} from '../../../wire/zxid.ts';
 import { maxRecordSizeBytes } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
 import { thresholdsOf } from '../context/thresholds.ts';

@@ -5,8 +5,8 @@
  */
 
 import { LogMessage } from '../../../base/log-message.ts';
-import { epochOf, formatHex, type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import { encodeSnapshotFile } from '../../../wire/storage.ts';
+import { epochOf, formatHex, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import { compressed } from './compression.ts';
 import { type Directories, readCatalog, type StoredFile, snapshotName } from './directory.ts';

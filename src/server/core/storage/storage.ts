@@ -10,7 +10,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { formatHex, ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
+import { formatHex, ZXID_ZERO, type Zxid } from '../../../wire/zxid.ts';
 import { maxRecordSizeBytes } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { Holdings } from '../context/holdings.ts';

@@ -1,6 +1,7 @@
 /** The part of the database that storage uses, so that neither imports the other. */
-import type { Zxid } from '../../../base/zxid.ts';
+
 import type { Txn } from '../../../wire/txn.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import type { SnapshotLoader, SnapshotView } from '../context/snapshot-port.ts';
 
 export interface StorageTarget {

@@ -4,8 +4,9 @@
  * that the truncated transactions are back after a restart (ZOOKEEPER-4837).
  * Upstream: FileTxnLog.truncate, Learner.syncWithLeader.
  */
-import { formatHex, type Zxid } from '../../../base/zxid.ts';
+
 import type { LogEntry } from '../../../wire/storage.ts';
+import { formatHex, type Zxid } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import { type Catalog, type Directories, readCatalog, type StoredFile } from './directory.ts';
 import { flushFile, must, remove, type Sequence } from './disk.ts';

@@ -13,7 +13,6 @@
 import { assert } from '../../../base/assert.ts';
 import type { FileRequest } from '../../../base/file.ts';
 import { allocate } from '../../../base/slab.ts';
-import { ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
 import {
   encodeLogEntry,
   encodeLogHeader,
@@ -24,6 +23,7 @@ import {
   writeLogEntry,
   writeLogSeal,
 } from '../../../wire/storage.ts';
+import { ZXID_ZERO, type Zxid } from '../../../wire/zxid.ts';
 import type { ServerConfig } from '../context/config.ts';
 import type { Holdings } from '../context/holdings.ts';
 import { type Thresholds, thresholdsOf } from '../context/thresholds.ts';

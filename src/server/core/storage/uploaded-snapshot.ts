@@ -2,10 +2,11 @@
  * Reads a snapshot that the operator wants to restore. The whole file is checked before anything is changed.
  * Upstream: ZooKeeperServer.restoreFromSnapshot.
  */
-import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
+
 import { ADLER32_EMPTY, adler32 } from '../../../wire/checksum.ts';
 import { MalformedError } from '../../../wire/jute.ts';
 import { SnapshotDecoder } from '../../../wire/storage.ts';
+import { type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import { decompress, startsLikeGzip } from './compression.ts';
 import { must, READ_SIZE_BYTES, readAt, type Sequence } from './disk.ts';
 import type { StorageTarget } from './target.ts';

@@ -7,8 +7,9 @@
  * An epoch is written here before it is written to its own file. `durable` follows the log: once a tick, at a start and at
  * a stop. It goes back before the log is cut. Upstream has no such file and ignores it, so the other files may be ahead.
  */
-import { formatHex, ZXID_ZERO, type Zxid, zxidFrom } from '../../../base/zxid.ts';
+
 import { crc32 } from '../../../wire/checksum.ts';
+import { formatHex, ZXID_ZERO, type Zxid, zxidFrom } from '../../../wire/zxid.ts';
 import { type Disk, readAt, replaceFile, type Sequence, sizeOf } from './disk.ts';
 
 export const WITNESS_NAME = 'witness';

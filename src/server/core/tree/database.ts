@@ -7,6 +7,8 @@
  */
 
 import { assert } from '../../../base/assert.ts';
+import { OpCode, type Stat } from '../../../wire/client.ts';
+import { DIGEST_VERSION, type Txn } from '../../../wire/txn.ts';
 import {
   counterOf,
   type SessionId,
@@ -14,9 +16,7 @@ import {
   ZXID_ZERO,
   type Zxid,
   zxidFrom,
-} from '../../../base/zxid.ts';
-import { OpCode, type Stat } from '../../../wire/client.ts';
-import { DIGEST_VERSION, type Txn } from '../../../wire/txn.ts';
+} from '../../../wire/zxid.ts';
 import type { SnapshotLoader, SnapshotView } from '../context/snapshot-port.ts';
 import { defaultThresholds, type Thresholds } from '../context/thresholds.ts';
 import { type QuorumVerifier, tryParseQuorumVerifier } from '../quorum/quorum-verifier.ts';

@@ -19,7 +19,6 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
-import { epochOf, formatHex, ZXID_ZERO, type Zxid, zxidFrom, zxidOf } from '../../../base/zxid.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import { encode, int, JuteReader, MalformedError } from '../../../wire/jute.ts';
 import {
@@ -31,6 +30,7 @@ import {
   type SentPacket,
 } from '../../../wire/quorum.ts';
 import { decodeTxn } from '../../../wire/txn.ts';
+import { epochOf, formatHex, ZXID_ZERO, type Zxid, zxidFrom, zxidOf } from '../../../wire/zxid.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import type { ServingRole } from '../clients/serving.ts';
 import type { CoreContext } from '../context/context.ts';

@@ -13,11 +13,11 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
-import { EPOCH_MAX, epochOf, formatHex, type Zxid, zxidOf } from '../../../base/zxid.ts';
 import { OpCode, opName } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import { encode, long } from '../../../wire/jute.ts';
 import { PacketType } from '../../../wire/quorum.ts';
+import { EPOCH_MAX, epochOf, formatHex, type Zxid, zxidOf } from '../../../wire/zxid.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import type { ServingRole } from '../clients/serving.ts';
 import { peerListenHost, type ServerAddress } from '../context/config.ts';

@@ -8,7 +8,6 @@
  */
 
 import type { ConnectionEvent } from '../../../base/core.ts';
-import { counterOf, epochOf, formatHex, type Zxid, zxidFrom, zxidOf } from '../../../base/zxid.ts';
 import { decode, encode, int, long, MalformedError, ustring } from '../../../wire/jute.ts';
 import {
   decodeForwarded,
@@ -23,6 +22,7 @@ import {
   SNAPSHOT_SIGNATURE,
 } from '../../../wire/quorum.ts';
 import { encodeSnapshotStream } from '../../../wire/storage.ts';
+import { counterOf, epochOf, formatHex, type Zxid, zxidFrom, zxidOf } from '../../../wire/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { SnapshotView } from '../context/snapshot-port.ts';
 import { thresholdsOf } from '../context/thresholds.ts';

@@ -5,9 +5,9 @@
  * Upstream: ObserverMaster.
  */
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
-import { epochOf, formatHex, type Zxid, zxidOf } from '../../../base/zxid.ts';
 import { OpCode, opName } from '../../../wire/client.ts';
 import { PacketType } from '../../../wire/quorum.ts';
+import { epochOf, formatHex, type Zxid, zxidOf } from '../../../wire/zxid.ts';
 import { peerListenHost, type ServerAddress } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
 import { HeartbeatTimer, Listener } from '../context/seam.ts';

@@ -9,8 +9,8 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
-import type { RoleName } from '../../../base/protocol-event.ts';
-import { formatHex } from '../../../base/zxid.ts';
+import type { RoleName } from '../../../wire/protocol-event.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import { ALL_ADDRESSES, type ServerAddress } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';

@@ -4,6 +4,10 @@
  * Upstream: PrepRequestProcessor, LeaderSessionTracker, ZooKeeperServer.expire.
  */
 
+import { OpCode } from '../../../wire/client.ts';
+import { ErrorCode } from '../../../wire/error-code.ts';
+import { intAt } from '../../../wire/jute.ts';
+import { encodeTxn, type Txn } from '../../../wire/txn.ts';
 import {
   COUNTER_MAX,
   epochOf,
@@ -11,11 +15,7 @@ import {
   nextZxid,
   type Zxid,
   zxidOf,
-} from '../../../base/zxid.ts';
-import { OpCode } from '../../../wire/client.ts';
-import { ErrorCode } from '../../../wire/error-code.ts';
-import { intAt } from '../../../wire/jute.ts';
-import { encodeTxn, type Txn } from '../../../wire/txn.ts';
+} from '../../../wire/zxid.ts';
 import { optionalSchemes } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { Holdings } from '../context/holdings.ts';

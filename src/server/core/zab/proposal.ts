@@ -4,7 +4,7 @@
  */
 import { assert } from '../../../base/assert.ts';
 import { Queue } from '../../../base/queue.ts';
-import type { Zxid } from '../../../base/zxid.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import type { DecidedTxn } from '../replica/replica.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 

@@ -1,8 +1,9 @@
 /** A leader's snapshot while it arrives, followed by its signature. Upstream: Learner.syncWithLeader, case SNAP. */
-import type { Zxid } from '../../../base/zxid.ts';
+
 import { JuteReader, MalformedError } from '../../../wire/jute.ts';
 import { SNAPSHOT_SIGNATURE } from '../../../wire/quorum.ts';
 import { SnapshotDecoder } from '../../../wire/storage.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import { maxRecordSizeBytes, type SizeLimit } from '../context/config.ts';
 import type { SnapshotLoader } from '../context/snapshot-port.ts';
 import type { Database } from '../tree/database.ts';

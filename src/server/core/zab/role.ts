@@ -1,7 +1,7 @@
 /** The role that the peer plays after an election, until the role ends. */
 
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
-import type { RoleEndCode } from '../../../base/protocol-event.ts';
+import type { RoleEndCode } from '../../../wire/protocol-event.ts';
 import type { Holdings } from '../context/holdings.ts';
 import type { DecidedTxn } from '../replica/replica.ts';
 

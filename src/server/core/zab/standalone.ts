@@ -3,9 +3,9 @@
  * Upstream: ZooKeeperServer with Prep → Sync → Final.
  */
 
-import type { Zxid } from '../../../base/zxid.ts';
 import { OpCode, opName } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
+import type { Zxid } from '../../../wire/zxid.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import type { ServingRole } from '../clients/serving.ts';
 import type { CoreContext } from '../context/context.ts';

@@ -14,7 +14,7 @@
  * before p. Upstream requires instead that the entry *after* p is of p's epoch. So it sends a snapshot to
  * every deposed leader that comes back after the first commit of its successor.
  */
-import { counterOf, epochOf, ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
+import { counterOf, epochOf, ZXID_ZERO, type Zxid } from '../../../wire/zxid.ts';
 import type { CommittedTxn } from '../storage/committed-log.ts';
 import { isSuccessor } from '../storage/replay.ts';
 

@@ -6,7 +6,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostPort } from '../../../base/host-port.ts';
-import { counterOf, epochOf, formatHex, zxidFrom } from '../../../base/zxid.ts';
+import { counterOf, epochOf, formatHex, zxidFrom } from '../../../wire/zxid.ts';
 import type { ServerAddress } from '../../core/context/config.ts';
 import type { WordTarget } from '../../core/monitoring/four-letter-words.ts';
 import { monitorPairs } from '../../core/monitoring/monitor-values.ts';

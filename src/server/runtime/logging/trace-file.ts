@@ -7,7 +7,7 @@
  * takes the number of the last complete line plus one. Without a trace file it is 1.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 
 export interface TraceFile {
   readonly incarnation: number;

@@ -4,10 +4,10 @@
  * server.
  */
 
-import { formatHex } from '../../../base/zxid.ts';
 import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { hexOf } from '../contract/hex.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';

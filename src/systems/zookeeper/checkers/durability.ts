@@ -4,12 +4,12 @@
  * servers' own protocol events.
  */
 
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { type Findings, formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { reportedCommits } from '../facts/commits.ts';

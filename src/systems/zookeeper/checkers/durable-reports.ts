@@ -1,9 +1,9 @@
 /** Compares what servers report as durable with what a loss of power at that moment would have left on their disks. */
 
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import { formatTime } from '../../../checker/report.ts';
 import { inClauses } from '../../../checker/wording.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { DurableState } from '../facts/durable-state.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';

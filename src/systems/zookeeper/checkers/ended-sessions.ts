@@ -3,9 +3,9 @@
  * had applied. So an answer with a later zxid than the end came on a connection that had to be closed.
  */
 
-import { formatHex } from '../../../base/zxid.ts';
 import { formatTime } from '../../../checker/report.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { storedTxns } from '../facts/commits.ts';
 import { sessionsOf } from '../facts/sessions.ts';

@@ -3,10 +3,10 @@
  * them.
  */
 
-import type { ProtocolAct, RoleEndCode, RoleName, SyncMode } from '../../../base/protocol-event.ts';
-import { counterOf, parseHex, zxidFrom } from '../../../base/zxid.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
+import type { ProtocolAct, RoleEndCode, RoleName, SyncMode } from '../../../wire/protocol-event.ts';
+import { counterOf, parseHex, zxidFrom } from '../../../wire/zxid.ts';
 import { isDone } from '../contract/transactions.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { createsWithLostAnswer } from '../facts/lost-answers.ts';

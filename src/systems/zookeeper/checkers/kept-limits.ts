@@ -1,8 +1,8 @@
 /** Each limit that a plan lowers also holds. The evidence is that of `LimitWatch`, the logs on the disks, and the journal. */
 
-import { formatHex } from '../../../base/zxid.ts';
 import { formatTime } from '../../../checker/report.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { sessionsOf } from '../facts/sessions.ts';
 import { LIMIT_EXCEEDED } from '../nodes/limit-watch.ts';

@@ -5,10 +5,10 @@
 
 import { property } from '../../../base/properties.ts';
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { quorumsOf } from '../facts/quorums.ts';

@@ -15,9 +15,9 @@
  * replaced. So the check counts only transactions there that are known to be committed.
  */
 
-import { formatHex } from '../../../base/zxid.ts';
 import type { Findings } from '../../../checker/report.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { acknowledgedWrites } from '../facts/acknowledged.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';

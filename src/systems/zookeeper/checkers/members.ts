@@ -5,10 +5,10 @@
  */
 
 import { isQuorum } from '../../../base/quorum-rule.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { Findings, serversOf } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
 

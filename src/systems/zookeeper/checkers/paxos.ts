@@ -9,7 +9,6 @@ import {
   logPaxosSpec,
   proposalsIn,
 } from '../../../../spec/models/paxos/log-paxos.ts';
-import type { ProtocolAct } from '../../../base/protocol-event.ts';
 import { isQuorum } from '../../../base/quorum-rule.ts';
 import { type Checker, type Need, needing } from '../../../checker/checker.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
@@ -17,6 +16,7 @@ import { OWN_CLUSTER, SIMULATION } from '../../../harness/facts/needs.ts';
 import type { RunResult } from '../../../harness/interfaces/result.ts';
 import { conform, type NodeStep } from '../../../harness/judge/model-conformance.ts';
 import { quorumRuleOf } from '../../../harness/plan/voters.ts';
+import type { ProtocolAct } from '../../../wire/protocol-event.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { isDamage } from '../nodes/tuning.ts';
 import { ALL_EVENTS } from './define.ts';

@@ -3,9 +3,9 @@
  * shows that the older ones have become useless.
  */
 
-import { formatHex } from '../../../base/zxid.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import type { KeptFiles } from '../facts/server-disk.ts';
 import { defineChecker } from './define.ts';

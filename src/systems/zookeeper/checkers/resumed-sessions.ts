@@ -6,11 +6,11 @@
  * Apache ZooKeeper does not promise this.
  */
 
-import type { ProtocolActs } from '../../../base/protocol-event.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import type { Need } from '../../../checker/checker.ts';
 import { type Findings, formatTime } from '../../../checker/report.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import type { ProtocolActs } from '../../../wire/protocol-event.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { Call } from '../contract/journal/call.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { hex } from '../contract/journal/sessions.ts';

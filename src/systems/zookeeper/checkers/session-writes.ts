@@ -7,8 +7,8 @@
  * requests are in the log too, but they have no effect, so their place does not matter.
  */
 
-import { formatHex } from '../../../base/zxid.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { isEffectiveRequest, storedTxns } from '../facts/commits.ts';
 import type { LoggedTxn } from '../facts/server-disk.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';

@@ -6,10 +6,10 @@
  */
 
 import { property } from '../../../base/properties.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { Findings } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import { inClauses } from '../../../checker/wording.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { parentOf } from '../contract/plain-tree.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import { diskNodes, type PlainState } from '../facts/plain-state.ts';

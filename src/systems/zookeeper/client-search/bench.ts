@@ -4,13 +4,13 @@
  */
 
 import { messageOf } from '../../../base/thrown.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { CancelledError, type Program, ZkError } from '../../../client/core/program.ts';
 import { hasCode } from '../../../client/core/recipes/retry.ts';
 import { zk } from '../../../client/core/zk.ts';
 import { type Choices, demand } from '../../../harness/interfaces/search.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { Server } from '../../../server/core/server.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { HeldCore } from '../lockstep/held-core.ts';
 import { drawEnsemble, simulatedConfig } from '../nodes/cluster.ts';
 import { BEAT_MS, FrameFaults, SESSION_MS, TICK_MS } from './frame-faults.ts';

@@ -1,5 +1,5 @@
 /** Converts zxids and paths as histories write them. */
-import { parseHex } from '../../../base/zxid.ts';
+import { parseHex } from '../../../wire/zxid.ts';
 
 /** Every event of a server repeats the same few zxids, and it takes long to parse them. */
 const parsed = new Map<string, bigint>();

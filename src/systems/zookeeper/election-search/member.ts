@@ -1,11 +1,12 @@
 /** One server of the search of elections, and what its events say about its present election. */
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+
 import type { CaseSite } from '../../../harness/world/programs/case-site.ts';
 import type { SimulatedDisk } from '../../../harness/world/simulation/disk.ts';
 import type { Machine } from '../../../harness/world/simulation/network.ts';
 import type { ServerHost } from '../../../harness/world/simulation/server-host.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { Server } from '../../../server/core/server.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 import { diskOf, startHost } from '../case-cluster/hosting.ts';
 
 export class Member {

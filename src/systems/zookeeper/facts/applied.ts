@@ -4,7 +4,7 @@
  * continue without those transactions; no client was served from them. They are final once the learner is
  * activated (UPTODATE), because then a quorum has them on its disks.
  */
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 import { rolesIn } from './terms.ts';
 
 export type AppliedEvent = Extract<ProtocolEvent, { act: 'TxnApplied' }>;

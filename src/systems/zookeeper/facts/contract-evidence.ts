@@ -1,7 +1,7 @@
 /** The facts about servers that the contract's checks may use: their log, which gives unanswered writes their place, and how sessions ended. */
 
-import { formatHex } from '../../../base/zxid.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import type { ContractOptions } from '../contract/contract.ts';
 import type { LoggedWrite, SuspectLog } from '../contract/journal/journal.ts';
 import type { Expiry } from '../contract/rules/expiry.ts';

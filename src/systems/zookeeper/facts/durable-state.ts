@@ -5,7 +5,6 @@
  */
 
 import type { TracedEvent } from '../../../base/server-core.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import type { DurableFile, DurableFiles } from '../../../harness/interfaces/machines.ts';
 import {
   decodeEpoch,
@@ -13,6 +12,7 @@ import {
   LogReader,
   SnapshotDecoder,
 } from '../../../wire/storage.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { namesByZxid, unpack, zxidIn } from '../nodes/stored-files.ts';
 
 export interface DurableState {

@@ -1,6 +1,7 @@
 /** The data that the checkers of a ZooKeeper run may use. */
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+
 import type { Evidence as AnyEvidence } from '../../../harness/interfaces/evidence.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 import type { JournalRecord } from '../contract/journal/journal.ts';
 import type { TapRecording } from '../nodes/wire-tap/tap-event.ts';
 import type { DurableState } from './durable-state.ts';

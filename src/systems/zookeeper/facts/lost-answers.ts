@@ -1,5 +1,5 @@
 /** Finds writes that were committed although the client never got the answer. Only these writes test retries. */
-import { formatHex } from '../../../base/zxid.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import { storedTxns } from './commits.ts';
 import type { Evidence } from './evidence.ts';
 import { sessionsOf } from './sessions.ts';

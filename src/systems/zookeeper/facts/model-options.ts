@@ -1,6 +1,7 @@
 /** The settings of a run's servers that the sequential model depends on, and the times of their own deletions. */
-import { parseHex } from '../../../base/zxid.ts';
+
 import { factsOf } from '../../../harness/facts/facts.ts';
+import { parseHex } from '../../../wire/zxid.ts';
 import type { ContractOptions } from '../contract/contract.ts';
 import type { Decision, LifetimeEvidence } from '../contract/rules/lifetimes.ts';
 import { ensembleOf, isProduction, SUPER_PASSWORD } from '../nodes/cluster.ts';

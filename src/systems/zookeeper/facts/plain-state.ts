@@ -1,11 +1,11 @@
 /** Translates the content of snapshots and logs into the plain tree. */
 
 import { bytesOfText } from '../../../base/latin1.ts';
-import { formatHex, parseHex } from '../../../base/zxid.ts';
 import { OpCode } from '../../../wire/client.ts';
 import type { NodeEntry } from '../../../wire/snapshot.ts';
 import { SnapshotDecoder } from '../../../wire/storage.ts';
 import type { Txn, TxnBody } from '../../../wire/txn.ts';
+import { formatHex, parseHex } from '../../../wire/zxid.ts';
 import { aclFields, aclOf, aclText, OPEN, type PlainAcl } from '../contract/acl.ts';
 import { countedIn, type Effect, PlainTree } from '../contract/plain-tree.ts';
 import { unpack } from '../nodes/stored-files.ts';

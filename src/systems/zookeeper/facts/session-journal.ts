@@ -3,7 +3,6 @@
  * terms.
  */
 import { textOfBytes } from '../../../base/latin1.ts';
-import { formatHex } from '../../../base/zxid.ts';
 import { ZkError, type ZkReply } from '../../../client/core/program.ts';
 import { createOperation } from '../../../client/core/request-codec.ts';
 import type {
@@ -21,6 +20,7 @@ import {
   WatchEventType,
 } from '../../../wire/client.ts';
 import { errorName } from '../../../wire/error-code.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 import {
   ALL,
   aclFields,

@@ -1,6 +1,7 @@
 /** From the servers' events: the terms of leaders, and the stays of learners with them. */
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+
 import type { Span } from '../../../harness/facts/spans.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 import { derived } from './derived.ts';
 import type { TimedEvent } from './evidence.ts';
 import type { ServerEvidence } from './server-evidence.ts';

@@ -2,10 +2,11 @@
  * Pairs each snapshot that a server has written with the plain tree at its zxid. A server reads only its newest snapshot, and only
  * after a restart, so nothing else sees the content of the others. The snapshots of Apache's servers are fuzzy, and cannot be paired.
  */
-import { parseHex } from '../../../base/zxid.ts';
+
 import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import { LogReader } from '../../../wire/storage.ts';
 import { decodeTxn } from '../../../wire/txn.ts';
+import { parseHex } from '../../../wire/zxid.ts';
 import { applyTxn, emptyState, type PlainState, readSnapshot } from './plain-state.ts';
 
 export interface WrittenSnapshot {

@@ -1,6 +1,5 @@
 /** One server core in lockstep. Its timers fire, and its connections deliver, only on command. */
 import type { ConnectionId, Core } from '../../../base/core.ts';
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import {
   BufferedConnection,
   type HeldConnection,
@@ -10,6 +9,7 @@ import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import type { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { ServerEffect, ServerEvent, ServerInput } from '../../../server/core/context/seam.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 import { HeldDisk } from './held-disk.ts';
 
 export type MakeCore = (config: ServerConfig) => Core<ServerEvent, ServerEffect>;

@@ -1,6 +1,5 @@
 /** Cuts one direction of a learner's connection into packets, and names each as the model does. */
 import { concatBytes } from '@noble/hashes/utils.js';
-import { counterOf, epochOf, zxidFrom } from '../../../base/zxid.ts';
 import { OpCode } from '../../../wire/client.ts';
 import { decode, int } from '../../../wire/jute.ts';
 import {
@@ -11,6 +10,7 @@ import {
   tryReadPacket,
 } from '../../../wire/quorum.ts';
 import { decodeTxn } from '../../../wire/txn.ts';
+import { counterOf, epochOf, zxidFrom } from '../../../wire/zxid.ts';
 
 /** Each transaction of the model creates a session. Its timeout is this plus the value, so the wire alone shows the value. */
 export const FIRST_TIMEOUT_MS = 10_000_000;

@@ -2,7 +2,6 @@
 import { concatBytes } from '@noble/hashes/utils.js';
 import type { Txn } from '../../../../spec/models/zab/history.ts';
 import type { Disk } from '../../../../spec/models/zab/system-state.ts';
-import { zxidOf } from '../../../base/zxid.ts';
 import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import { Database } from '../../../server/core/tree/database.ts';
 import { OpCode } from '../../../wire/client.ts';
@@ -13,6 +12,7 @@ import {
   encodeSnapshotFile,
 } from '../../../wire/storage.ts';
 import { encodeTxn, type Txn as StoredTxn } from '../../../wire/txn.ts';
+import { zxidOf } from '../../../wire/zxid.ts';
 import { FIRST_TIMEOUT_MS } from './packet-queue.ts';
 
 function stored({ zxid: [epoch, counter], value }: Txn): StoredTxn {

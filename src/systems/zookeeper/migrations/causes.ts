@@ -3,10 +3,10 @@
  * The tables here translate those sentences to codes, so they never change: a new cause needs no row.
  */
 import type { Disconnection, DisconnectionCause } from '../../../base/disconnection.ts';
-import type { RoleEndCause, RoleEndCode } from '../../../base/protocol-event.ts';
 import { textField } from '../../../checker/report.ts';
 import type { SessionRecord, TimedEvent } from '../../../harness/interfaces/evidence.ts';
 import type { SystemRecords } from '../../../harness/interfaces/traits.ts';
+import type { RoleEndCause, RoleEndCode } from '../../../wire/protocol-event.ts';
 
 /** The first row that matches decides. A number in parentheses is `silentMs`. */
 const releasedReasons: readonly (readonly [RegExp, RoleEndCode])[] = [

@@ -4,8 +4,6 @@
  */
 import type { ConnectionId } from '../../../base/core.ts';
 import type { FileRequest } from '../../../base/file.ts';
-import type { ProtocolEvent } from '../../../base/protocol-event.ts';
-import { COUNTER_MAX, counterOf, zxidFrom } from '../../../base/zxid.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import {
   Listener,
@@ -14,8 +12,10 @@ import {
 } from '../../../server/core/context/seam.ts';
 import { type Thresholds, thresholdsOf } from '../../../server/core/context/thresholds.ts';
 import { intAt } from '../../../wire/jute.ts';
+import type { ProtocolEvent } from '../../../wire/protocol-event.ts';
 import { PacketType } from '../../../wire/quorum.ts';
 import { LOG_HEADER_SIZE_BYTES, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
+import { COUNTER_MAX, counterOf, zxidFrom } from '../../../wire/zxid.ts';
 
 export const LIMIT_EXCEEDED = 'a limit is exceeded';
 

@@ -1,6 +1,6 @@
 /** Finds and unpacks the logs and snapshots among the files of a server, for the readers that check its disk. */
 import { Gunzip } from 'fflate';
-import { parseHex } from '../../../base/zxid.ts';
+import { parseHex } from '../../../wire/zxid.ts';
 
 type Prefix = 'log.' | 'snapshot.';
 

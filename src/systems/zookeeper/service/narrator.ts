@@ -1,5 +1,5 @@
 /** Names the messages of one client connection: handshakes, requests, replies and watch events. */
-import { formatHex } from '../../../base/zxid.ts';
+
 import { type Narrator, narrateAny } from '../../../harness/messages/narrator.ts';
 import { partsOf, plainOpName } from '../../../server/link/request-match.ts';
 import {
@@ -15,6 +15,7 @@ import {
 import { errorName } from '../../../wire/error-code.ts';
 import { FrameReader } from '../../../wire/frame-reader.ts';
 import { JuteReader, MalformedError, ustring } from '../../../wire/jute.ts';
+import { formatHex } from '../../../wire/zxid.ts';
 
 /** A four-letter word reads as a larger length. */
 const MAX_FRAME_BYTES = 1 << 28;

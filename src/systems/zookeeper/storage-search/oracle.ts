@@ -1,8 +1,8 @@
 /** The oracle of the search: a plain list of the transactions that the storage was given, and how many it has acknowledged. */
 
-import { epochOf, formatHex, ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
 import { demand } from '../../../harness/interfaces/search.ts';
 import type { EpochName } from '../../../server/core/storage/epoch-files.ts';
+import { epochOf, formatHex, ZXID_ZERO, type Zxid } from '../../../wire/zxid.ts';
 
 export interface Entry {
   readonly zxid: Zxid;

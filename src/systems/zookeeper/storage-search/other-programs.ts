@@ -1,7 +1,8 @@
 /** The files that an operator or Apache's server may leave to a searched server. */
-import { formatFileSuffix } from '../../../base/zxid.ts';
+
 import { middle } from '../../../harness/search/disk-outcomes.ts';
 import { encodeLogEntry, encodeLogHeader } from '../../../wire/storage.ts';
+import { formatFileSuffix } from '../../../wire/zxid.ts';
 import { damage, demandRefusal, putDamaged, WITNESS } from './damage.ts';
 import type { Procedure } from './histories.ts';
 import { baseOf, namesOf, recordsOf } from './kept-files.ts';

@@ -1,5 +1,5 @@
 /** Calls the procedures of the storage in the order in which the roles of a server do, and shows each result to the oracle. */
-import { epochOf, formatHex, nextZxid, ZXID_ZERO, type Zxid, zxidOf } from '../../../base/zxid.ts';
+
 import { type Choices, demand } from '../../../harness/interfaces/search.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { CommittedTxn } from '../../../server/core/storage/committed-log.ts';
@@ -9,6 +9,7 @@ import { Disk } from '../../../server/core/storage/disk.ts';
 import type { EpochName } from '../../../server/core/storage/epoch-files.ts';
 import { EPOCH_GAP } from '../../../server/core/storage/restored-epoch.ts';
 import type { RecoveryResult, StorageResult } from '../../../server/core/storage/storage.ts';
+import { epochOf, formatHex, nextZxid, ZXID_ZERO, type Zxid, zxidOf } from '../../../wire/zxid.ts';
 import { COMPLAINTS_OF_DAMAGE } from '../checkers/undamaged-files.ts';
 import { demandKept, demandWholeLogs, namesOf } from './kept-files.ts';
 import { Machine } from './machine.ts';

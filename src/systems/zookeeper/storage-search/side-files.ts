@@ -1,6 +1,5 @@
 /** The procedures for the files beside the log and the snapshots: the members, the note of the last commit, and an uploaded snapshot. */
 import { textOfBytes } from '../../../base/latin1.ts';
-import { formatHex, type Zxid } from '../../../base/zxid.ts';
 import { demand } from '../../../harness/interfaces/search.ts';
 import { endsAndMiddle } from '../../../harness/search/disk-outcomes.ts';
 import {
@@ -12,6 +11,7 @@ import {
   type QuorumVerifier,
 } from '../../../server/core/quorum/quorum-verifier.ts';
 import type { UploadedSnapshot } from '../../../server/core/storage/uploaded-snapshot.ts';
+import { formatHex, type Zxid } from '../../../wire/zxid.ts';
 import { type Procedure, pasts } from './histories.ts';
 import { ROOT } from './machine.ts';
 import { endOf } from './oracle.ts';

@@ -2,7 +2,6 @@
 
 import type { FileEffect } from '../../../base/file.ts';
 import { bytesOfText, textOfBytes } from '../../../base/latin1.ts';
-import { zxidFrom } from '../../../base/zxid.ts';
 import { demand } from '../../../harness/interfaces/search.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { ServerEffect } from '../../../server/core/context/seam.ts';
@@ -12,6 +11,7 @@ import { Database } from '../../../server/core/tree/database.ts';
 import { OPEN_ACL, OpCode } from '../../../wire/client.ts';
 import { encodeLogEntry } from '../../../wire/storage.ts';
 import { decodeTxn, encodeTxn, type Txn } from '../../../wire/txn.ts';
+import { zxidFrom } from '../../../wire/zxid.ts';
 import type { Machine } from './machine.ts';
 import type { Entry } from './oracle.ts';
 

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { assert } from '../../../../src/base/assert.ts';
 import type { ConnectionId } from '../../../../src/base/core.ts';
-import type { ProtocolEvent } from '../../../../src/base/protocol-event.ts';
 import type { ServerEffect, ServerEvent } from '../../../../src/server/core/context/seam.ts';
 import { systemClock } from '../../../../src/server/runtime/clock.ts';
 import { CRASH_EXIT_CODE, Driver } from '../../../../src/server/runtime/driver.ts';
 import { silentLog } from '../../../../src/server/runtime/logging/log.ts';
 import { openTraceFile } from '../../../../src/server/runtime/logging/trace-file.ts';
 import { findFreePorts } from '../../../../src/server/runtime/net/free-ports.ts';
+import type { ProtocolEvent } from '../../../../src/wire/protocol-event.ts';
 import { ScriptedCore } from '../../../support/contract/contract-world.ts';
 
 const pass = (durationMs: number): Promise<void> =>

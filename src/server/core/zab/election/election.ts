@@ -4,7 +4,7 @@
  * Upstream: QuorumCnxManager.Listener, Election.
  */
 import type { ConnectionEvent, ConnectionId } from '../../../../base/core.ts';
-import { ZXID_NONE, type Zxid } from '../../../../base/zxid.ts';
+import { ZXID_NONE, type Zxid } from '../../../../wire/zxid.ts';
 import { peerListenHost } from '../../context/config.ts';
 import type { CoreContext } from '../../context/context.ts';
 import { Listener } from '../../context/seam.ts';

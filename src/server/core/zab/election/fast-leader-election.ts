@@ -53,12 +53,12 @@
  * Upstream: FastLeaderElection (lookForLeader, WorkerReceiver).
  */
 import { assert } from '../../../../base/assert.ts';
-import type { Zxid } from '../../../../base/zxid.ts';
 import {
   decodeNotification,
   encodeNotification,
   type Notification,
 } from '../../../../wire/election.ts';
+import type { Zxid } from '../../../../wire/zxid.ts';
 import type { ServerConfig } from '../../context/config.ts';
 import type { CoreContext } from '../../context/context.ts';
 import type { Membership } from '../../membership/membership.ts';

@@ -2,8 +2,9 @@
  * Votes, and how to compare them: which of two is better, and whether two are the same.
  * Upstream: Vote, FastLeaderElection.totalOrderPredicate.
  */
-import type { Zxid } from '../../../../base/zxid.ts';
+
 import type { PeerStateName } from '../../../../wire/election.ts';
+import type { Zxid } from '../../../../wire/zxid.ts';
 
 /** The outcome of an election as the rest of the server sees it. */
 export interface Vote {

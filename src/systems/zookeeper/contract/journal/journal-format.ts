@@ -4,7 +4,7 @@
  * line and the field.
  */
 import { ownMember } from '../../../../base/own-member.ts';
-import { parseHex } from '../../../../base/zxid.ts';
+import { parseHex } from '../../../../wire/zxid.ts';
 import { JOURNAL_VERSION, type JournalRecord } from './journal.ts';
 import { hex } from './sessions.ts';
 

@@ -4,11 +4,11 @@
  * unknown outcome replaced it.
  */
 
-import { formatHex } from '../../../../base/zxid.ts';
 import type { Operation } from '../../../../checker/history.ts';
 import { Findings, field, serversOf } from '../../../../checker/report.ts';
 import type { Anomaly, CheckResult } from '../../../../checker/verdict.ts';
 import { inClauses } from '../../../../checker/wording.ts';
+import { formatHex } from '../../../../wire/zxid.ts';
 import { hexOf, pathOfKey } from '../hex.ts';
 import { readOf, type WriteEntry, writeOf } from '../register-entries.ts';
 

@@ -4,11 +4,11 @@
  * older answer.
  */
 
-import { parseHex } from '../../../../base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../../../checker/history.ts';
 import { clientOf, Findings, field, textField, whenAndWhere } from '../../../../checker/report.ts';
 import type { CheckResult } from '../../../../checker/verdict.ts';
 import { inClauses } from '../../../../checker/wording.ts';
+import { parseHex } from '../../../../wire/zxid.ts';
 import type { JournalRecord, JournalRequest } from '../journal/journal.ts';
 import { hex } from '../journal/sessions.ts';
 import { readOf } from '../register-entries.ts';

@@ -4,7 +4,7 @@
  * frames and produces no events. After unreadable bytes the reader continues at the next ping, whose bytes
  * are always the same.
  */
-import { formatHex } from '../../../../base/zxid.ts';
+
 import {
   hexOf,
   NotOurs,
@@ -13,6 +13,7 @@ import {
   type Want,
 } from '../../../../harness/messages/wire-tap/stream-parser.ts';
 import { OpCode, operationOf, opName, Xid } from '../../../../wire/client.ts';
+import { formatHex } from '../../../../wire/zxid.ts';
 import type { TapMessage } from './tap-event.ts';
 
 const MAX_FRAME_BYTES = 16 * 1024 * 1024;

@@ -4,7 +4,7 @@
  * length, its version and the length of its configuration must agree. After unreadable bytes, the same rule
  * finds the next frame.
  */
-import { formatHex } from '../../../../base/zxid.ts';
+
 import {
   hexOf,
   NotOurs,
@@ -13,6 +13,7 @@ import {
   type Want,
 } from '../../../../harness/messages/wire-tap/stream-parser.ts';
 import { decodeNotification, MAX_ELECTION_FRAME_BYTES } from '../../../../wire/election.ts';
+import { formatHex } from '../../../../wire/zxid.ts';
 import type { TapMessage } from './tap-event.ts';
 
 /** A notification without its configuration. */

@@ -6,7 +6,7 @@
  * COMMIT, ACK and the leader's PING are such packets. A running ensemble sends them in every tick. So a tap that
  * started late, or met garbage, finds the next packet within a tick.
  */
-import { formatHex } from '../../../../base/zxid.ts';
+
 import {
   hexOf,
   NotOurs,
@@ -21,6 +21,7 @@ import {
   packetName,
   SNAPSHOT_SIGNATURE,
 } from '../../../../wire/quorum.ts';
+import { formatHex } from '../../../../wire/zxid.ts';
 import type { TapMessage } from './tap-event.ts';
 
 const HEADER_BYTES = 16;

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../../../../src/base/prng.ts';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
 import { WireTap } from '../../../../../src/harness/messages/wire-tap/wire-tap.ts';
 import { decodeZooKeeper } from '../../../../../src/systems/zookeeper/nodes/wire-tap/decode.ts';
 import type {
@@ -28,6 +27,7 @@ import {
   PacketType,
 } from '../../../../../src/wire/quorum.ts';
 import { encodeTxn } from '../../../../../src/wire/txn.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 import { hex } from '../../world/container/exchange.ts';
 
 type Direction = 'forward' | 'backward';

@@ -1,11 +1,12 @@
 /** One good exchange between a leader and two learners of a new ensemble of three servers, as tap events. */
-import { formatHex, zxidOf } from '../../../../../src/base/zxid.ts';
+
 import type { Endpoint } from '../../../../../src/harness/messages/wire-tap/wire-tap.ts';
 import type {
   TapEvent,
   TapLink,
   TapMessage,
 } from '../../../../../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
+import { formatHex, zxidOf } from '../../../../../src/wire/zxid.ts';
 
 /** Appends events with their numbers. */
 export class Exchange {

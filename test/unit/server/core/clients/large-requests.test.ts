@@ -1,7 +1,6 @@
 /** With a larger `jute.maxbuffer`, a request may be longer than any limit that follows from its default. */
 import { expect, test } from 'vitest';
 import type { ConnectionId } from '../../../../../src/base/core.ts';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
 import { Database } from '../../../../../src/server/core/tree/database.ts';
 import { PacketConnection } from '../../../../../src/server/core/zab/packet-connection.ts';
 import { ReceivedSnapshot } from '../../../../../src/server/core/zab/received-snapshot.ts';
@@ -9,6 +8,7 @@ import { OPEN_ACL, OpCode } from '../../../../../src/wire/client.ts';
 import { encode, ustring } from '../../../../../src/wire/jute.ts';
 import { encodePacket, PacketType, SNAPSHOT_SIGNATURE } from '../../../../../src/wire/quorum.ts';
 import { encodeSnapshotStream } from '../../../../../src/wire/storage.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 import { LeaderRig } from '../../../../support/server/leader-rig.ts';
 import { ServerRig } from '../../../../support/server/server-rig.ts';
 

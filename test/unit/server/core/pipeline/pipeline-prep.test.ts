@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { zxidFrom } from '../../../../../src/base/zxid.ts';
 import { Prep } from '../../../../../src/server/core/pipeline/prep.ts';
 import { type Origin, requestKind } from '../../../../../src/server/core/pipeline/request.ts';
 import {
@@ -20,6 +19,7 @@ import {
   SetDataRequest,
 } from '../../../../../src/wire/client.ts';
 import { encode, JUTE_MAX_BUFFER } from '../../../../../src/wire/jute.ts';
+import { zxidFrom } from '../../../../../src/wire/zxid.ts';
 import {
   createBody,
   deleteBody,

@@ -1,6 +1,5 @@
 /** Large transactions fill each window and queue of a server long before their number does. */
 import { expect, test } from 'vitest';
-import { ZXID_ZERO, zxidOf } from '../../../../../src/base/zxid.ts';
 import { HeldTxns } from '../../../../../src/server/core/replica/held-txns.ts';
 import { CommittedLog } from '../../../../../src/server/core/storage/committed-log.ts';
 import { ReplayWindow } from '../../../../../src/server/core/storage/replay-window.ts';
@@ -9,6 +8,7 @@ import { OpCode, SetDataRequest } from '../../../../../src/wire/client.ts';
 import { encode, int } from '../../../../../src/wire/jute.ts';
 import { LEARNER_PROTOCOL_VERSION, PacketType } from '../../../../../src/wire/quorum.ts';
 import { encodeTxn, type Txn } from '../../../../../src/wire/txn.ts';
+import { ZXID_ZERO, zxidOf } from '../../../../../src/wire/zxid.ts';
 import { CrashDisk } from '../../../../support/server/crash-disk.ts';
 import { FollowerRig, LeaderRig } from '../../../../support/server/leader-rig.ts';
 import { request, ServerRig } from '../../../../support/server/server-rig.ts';

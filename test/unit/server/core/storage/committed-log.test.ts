@@ -1,11 +1,11 @@
 /** The committed log against a plain list. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ZXID_ZERO, type Zxid, zxidOf } from '../../../../../src/base/zxid.ts';
 import {
   CommittedLog,
   type CommittedTxn,
 } from '../../../../../src/server/core/storage/committed-log.ts';
+import { ZXID_ZERO, type Zxid, zxidOf } from '../../../../../src/wire/zxid.ts';
 
 const txn = (zxid: Zxid, sizeBytes: number): CommittedTxn => ({
   zxid,

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../../src/base/prng.ts';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
 import { salvageDirectory } from '../../../../../src/server/core/storage/damaged-directory.ts';
 import { directoriesOf } from '../../../../../src/server/core/storage/directory.ts';
 import {
@@ -8,6 +7,7 @@ import {
   LOG_HEADER_SIZE_BYTES,
   logEntrySizeBytes,
 } from '../../../../../src/wire/storage.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 import { CrashDisk } from '../../../../support/server/crash-disk.ts';
 import { TICK_MS, Trio } from '../../../../support/server/damaged-disks.ts';
 import { configOf } from '../../../../support/server/scripted-ensemble.ts';

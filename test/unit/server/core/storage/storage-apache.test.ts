@@ -1,10 +1,10 @@
 /** A data directory that Apache ZooKeeper 3.8.0 wrote: recovered from each of its (fuzzy) snapshots. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { formatHex } from '../../../../../src/base/zxid.ts';
 import { Database } from '../../../../../src/server/core/tree/database.ts';
 import { wireStat } from '../../../../../src/server/core/tree/znode.ts';
 import { OpCode } from '../../../../../src/wire/client.ts';
+import { formatHex } from '../../../../../src/wire/zxid.ts';
 import { CrashDisk } from '../../../../support/server/crash-disk.ts';
 import { DATA, StorageLife } from '../../../../support/server/storage-rig.ts';
 

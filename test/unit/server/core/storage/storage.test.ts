@@ -3,7 +3,6 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { FileRequest } from '../../../../../src/base/file.ts';
 import { Prng } from '../../../../../src/base/prng.ts';
-import { type Zxid, zxidOf } from '../../../../../src/base/zxid.ts';
 import { contentEnd } from '../../../../../src/server/core/storage/replay.ts';
 import type { StorageResult } from '../../../../../src/server/core/storage/storage.ts';
 import { adler32 } from '../../../../../src/wire/checksum.ts';
@@ -14,6 +13,7 @@ import {
   encodeSnapshotFile,
   LOG_HEADER_SIZE_BYTES,
 } from '../../../../../src/wire/storage.ts';
+import { type Zxid, zxidOf } from '../../../../../src/wire/zxid.ts';
 import { CrashDisk } from '../../../../support/server/crash-disk.ts';
 import {
   DATA,

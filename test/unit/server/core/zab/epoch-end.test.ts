@@ -1,10 +1,10 @@
 /** The counter of a zxid has an end, and so have the epochs. */
 import { expect, test } from 'vitest';
-import { EPOCH_MAX, formatHex, type Zxid, zxidOf } from '../../../../../src/base/zxid.ts';
 import { isSuccessor } from '../../../../../src/server/core/storage/replay.ts';
 import { Primary } from '../../../../../src/server/core/zab/primary.ts';
 import { OpCode } from '../../../../../src/wire/client.ts';
 import { encode, int } from '../../../../../src/wire/jute.ts';
+import { EPOCH_MAX, formatHex, type Zxid, zxidOf } from '../../../../../src/wire/zxid.ts';
 import { CrashDisk } from '../../../../support/server/crash-disk.ts';
 import { LeaderRig } from '../../../../support/server/leader-rig.ts';
 import { ServerRig } from '../../../../support/server/server-rig.ts';

@@ -1,10 +1,10 @@
 /** Followers join Apache's leaders too, which send some packets in another order than ours. */
 import { expect, test } from 'vitest';
-import { type Zxid, zxidOf } from '../../../../../src/base/zxid.ts';
 import { OpCode } from '../../../../../src/wire/client.ts';
 import { encode, int } from '../../../../../src/wire/jute.ts';
 import { LEARNER_PROTOCOL_VERSION, PacketType } from '../../../../../src/wire/quorum.ts';
 import { encodeTxn } from '../../../../../src/wire/txn.ts';
+import { type Zxid, zxidOf } from '../../../../../src/wire/zxid.ts';
 import { FollowerRig } from '../../../../support/server/leader-rig.ts';
 
 const NEW_EPOCH = zxidOf(1, 0);

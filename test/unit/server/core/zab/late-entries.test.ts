@@ -1,7 +1,6 @@
 /** Requests that arrive while a role ends, or while the members of the ensemble change. */
 import { expect, test } from 'vitest';
 import type { ConnectionId } from '../../../../../src/base/core.ts';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
 import type { ServingRole } from '../../../../../src/server/core/clients/serving.ts';
 import { Listener } from '../../../../../src/server/core/context/seam.ts';
 import { sessionPassword } from '../../../../../src/server/core/session/session-id.ts';
@@ -14,6 +13,7 @@ import {
   PathRequest,
   PathWatchRequest,
 } from '../../../../../src/wire/client.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 import { LeaderRig } from '../../../../support/server/leader-rig.ts';
 import { request } from '../../../../support/server/server-rig.ts';
 

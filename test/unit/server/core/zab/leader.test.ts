@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import type { ConnectionId } from '../../../../../src/base/core.ts';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 import { LeaderRig, OBSERVER } from '../../../../support/server/leader-rig.ts';
 
 test('who had accepted the epoch before, from whomever, does not count toward its quorum', () => {

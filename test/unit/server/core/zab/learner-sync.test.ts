@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
 import type { CoreContext } from '../../../../../src/server/core/context/context.ts';
 import type { Replica } from '../../../../../src/server/core/replica/replica.ts';
 import type { LearnerHandler } from '../../../../../src/server/core/zab/learner-handler.ts';
 import { LearnerSync } from '../../../../../src/server/core/zab/learner-sync.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 
 let wake = (): void => undefined;
 const context = {

@@ -1,9 +1,9 @@
 /** An observer hears of each committed transaction, forwards the writes of its clients, and decides nothing. */
 import { expect, test } from 'vitest';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
 import { readReply } from '../../../../../src/wire/client.ts';
 import { FrameReader } from '../../../../../src/wire/frame-reader.ts';
 import { PacketType } from '../../../../../src/wire/quorum.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 import { CrashDisk } from '../../../../support/server/crash-disk.ts';
 import {
   LeaderRig,

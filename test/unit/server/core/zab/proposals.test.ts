@@ -1,13 +1,13 @@
 /** The queues of proposals against plain arrays. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { zxidFrom, zxidOf } from '../../../../../src/base/zxid.ts';
 import type { DecidedTxn } from '../../../../../src/server/core/replica/replica.ts';
 import {
   type Proposal,
   Proposals,
   ReceivedProposals,
 } from '../../../../../src/server/core/zab/proposal.ts';
+import { zxidFrom, zxidOf } from '../../../../../src/wire/zxid.ts';
 
 test('finds exactly the proposals that were added and not removed', () => {
   fc.assert(

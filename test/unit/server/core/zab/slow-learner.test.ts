@@ -1,11 +1,11 @@
 /** A learner behind a slow link, under large writes: it lives, and the leader must see that. */
 import { expect, test } from 'vitest';
 import type { ConnectionId } from '../../../../../src/base/core.ts';
-import { zxidOf } from '../../../../../src/base/zxid.ts';
 import { LearnerHandler } from '../../../../../src/server/core/zab/learner-handler.ts';
 import { PacketConnection } from '../../../../../src/server/core/zab/packet-connection.ts';
 import { CreateRequest, OPEN_ACL, OpCode } from '../../../../../src/wire/client.ts';
 import { encode } from '../../../../../src/wire/jute.ts';
+import { zxidOf } from '../../../../../src/wire/zxid.ts';
 import { LeaderRig, type ScriptedLearner } from '../../../../support/server/leader-rig.ts';
 
 const LARGE_BYTES = 900_000;

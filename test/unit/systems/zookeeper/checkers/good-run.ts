@@ -4,14 +4,14 @@
  * operations take effect somewhere between invocation and completion, some of which are never answered.
  */
 import { type Prng, prngStream } from '../../../../../src/base/prng.ts';
-import type { ProtocolEvent } from '../../../../../src/base/protocol-event.ts';
-import { formatHex } from '../../../../../src/base/zxid.ts';
 import type { HistoryEntry } from '../../../../../src/checker/history.ts';
 import type {
   DiskNode,
   LoggedTxn,
   ServerDisk,
 } from '../../../../../src/systems/zookeeper/facts/server-disk.ts';
+import type { ProtocolEvent } from '../../../../../src/wire/protocol-event.ts';
+import { formatHex } from '../../../../../src/wire/zxid.ts';
 
 export interface Run {
   readonly history: HistoryEntry[];

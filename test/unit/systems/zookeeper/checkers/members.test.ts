@@ -1,7 +1,7 @@
 /** Decisions are judged by the members that are in force where they are made. */
 import { expect, test } from 'vitest';
-import type { ProtocolEvent } from '../../../../../src/base/protocol-event.ts';
 import { checkMembers } from '../../../../../src/systems/zookeeper/checkers/members.ts';
+import type { ProtocolEvent } from '../../../../../src/wire/protocol-event.ts';
 
 type Step = readonly [act: ProtocolEvent['act'], args: object];
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { formatHex, zxidOf } from '../../../../../src/base/zxid.ts';
 import { paxos, paxosCounts } from '../../../../../src/systems/zookeeper/checkers/paxos.ts';
 import type { Evidence, TimedEvent } from '../../../../../src/systems/zookeeper/facts/evidence.ts';
+import { formatHex, zxidOf } from '../../../../../src/wire/zxid.ts';
 
 /** A line has a server, its event, its accepted and its current epoch, and the epoch and the counter of its last zxid. */
 function evidenceOf(lines: readonly string[], more: object = {}): Evidence {

@@ -1,6 +1,5 @@
 /** The sentences of verdicts, and what is only counted: statistics, availability, recovery. */
 import { describe, expect, test } from 'vitest';
-import type { ProtocolEvent } from '../../../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../../../src/checker/history.ts';
 import { checkOperations, operationStats } from '../../../../../src/checker/stats.ts';
 import { checkServers } from '../../../../../src/systems/zookeeper/checkers/server-checks.ts';
@@ -8,6 +7,7 @@ import type {
   LoggedTxn,
   ServerDisk,
 } from '../../../../../src/systems/zookeeper/facts/server-disk.ts';
+import type { ProtocolEvent } from '../../../../../src/wire/protocol-event.ts';
 import { goodRun } from './good-run.ts';
 
 const disk = (log: readonly LoggedTxn[], more: Partial<ServerDisk> = {}): ServerDisk => ({

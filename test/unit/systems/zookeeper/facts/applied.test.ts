@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ProtocolEvent } from '../../../../../src/base/protocol-event.ts';
 import { standingApplications } from '../../../../../src/systems/zookeeper/facts/applied.ts';
+import type { ProtocolEvent } from '../../../../../src/wire/protocol-event.ts';
 
 function sequenceOf(
   ...steps: ReadonlyArray<readonly [act: string, zxid?: string | undefined, life?: number]>

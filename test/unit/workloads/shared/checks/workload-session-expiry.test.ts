@@ -1,7 +1,7 @@
 /** When a session must have ended with its client, and what excuses a late end. */
 import { describe, expect, test } from 'vitest';
-import type { ProtocolEvent } from '../../../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../../../src/checker/history.ts';
+import type { ProtocolEvent } from '../../../../../src/wire/protocol-event.ts';
 import { checkSessionExpiry } from '../../../../../workloads/shared/checks/session-expiry.ts';
 
 const SESSION = '0x10000000000000a';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../../../../src/base/prng.ts';
-import type { Zxid } from '../../../../../../src/base/zxid.ts';
 import { electionBoundMs } from '../../../../../../src/server/core/zab/election/election.ts';
+import type { Zxid } from '../../../../../../src/wire/zxid.ts';
 import { TestNetwork } from './network.ts';
 
 const states = (network: TestNetwork) =>

@@ -1,6 +1,5 @@
 /** The rules of Fast Leader Election one by one: one server, scripted messages. */
 import { describe, expect, test } from 'vitest';
-import type { Zxid } from '../../../../../../src/base/zxid.ts';
 import { Membership } from '../../../../../../src/server/core/membership/membership.ts';
 import { QuorumVerifier } from '../../../../../../src/server/core/quorum/quorum-verifier.ts';
 import {
@@ -17,6 +16,7 @@ import {
   encodeNotification,
   type PeerStateName,
 } from '../../../../../../src/wire/election.ts';
+import type { Zxid } from '../../../../../../src/wire/zxid.ts';
 import { RecordingContext } from './recording-context.ts';
 
 /** `state leader/zxid/peerEpoch@round`, as short as a vote can be written. */

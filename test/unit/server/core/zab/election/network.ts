@@ -5,8 +5,6 @@
  */
 import type { ConnectionEvent, ConnectionId } from '../../../../../../src/base/core.ts';
 import { Prng } from '../../../../../../src/base/prng.ts';
-import type { ProtocolAct } from '../../../../../../src/base/protocol-event.ts';
-import type { Zxid } from '../../../../../../src/base/zxid.ts';
 import {
   defaultConfig,
   type ServerAddress,
@@ -17,6 +15,8 @@ import { ServerMetrics } from '../../../../../../src/server/core/context/server-
 import { Membership } from '../../../../../../src/server/core/membership/membership.ts';
 import { QuorumVerifier } from '../../../../../../src/server/core/quorum/quorum-verifier.ts';
 import { Election, type Vote } from '../../../../../../src/server/core/zab/election/election.ts';
+import type { ProtocolAct } from '../../../../../../src/wire/protocol-event.ts';
+import type { Zxid } from '../../../../../../src/wire/zxid.ts';
 
 export function addresses(count: number, observers = 0): ServerAddress[] {
   return Array.from({ length: count + observers }, (_, index) => ({

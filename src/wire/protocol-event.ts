@@ -11,8 +11,8 @@
  *
  * In version 2 a leader sends its outstanding proposals after NEWLEADER. In version 1 they may also come before it.
  */
-import type { Members } from './quorum-rule.ts';
-import { TRACED_EVENT_VERSION } from './server-core.ts';
+import type { Members } from '../base/quorum-rule.ts';
+import { TRACED_EVENT_VERSION } from '../base/server-core.ts';
 
 export const PROTOCOL_EVENT_VERSION = TRACED_EVENT_VERSION;
 

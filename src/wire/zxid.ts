@@ -6,11 +6,12 @@
  * NEWLEADER proposal, (e,1) the first transaction. Zxids are compared as signed longs, as Apache does;
  * -1 stands for "no data at all".
  */
-import { halvesOf, longOf } from './long.ts';
+import { halvesOf, longOf } from '../base/long.ts';
+import type { SessionId } from '../base/session-id.ts';
 
 export type Zxid = bigint & { readonly __brand: 'zxid' };
 /** A session id: server id in the top byte, then time, then a counter. 0 asks for a new session. */
-export type SessionId = bigint & { readonly __brand: 'session' };
+export type { SessionId };
 
 export const ZXID_ZERO = 0n as Zxid;
 export const ZXID_NONE = -1n as Zxid;
