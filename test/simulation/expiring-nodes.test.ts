@@ -4,7 +4,8 @@ import { zk } from '../../src/api/client.ts';
 import type { Checker } from '../../src/checker/checker.ts';
 import { Findings } from '../../src/checker/report.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -122,9 +123,8 @@ const expiring: Workload = {
       return { type: 'ok' };
     },
   }),
-  quietMs: 20_000,
-  final: () => finalReads(['/x'], 'final-children'),
-  owedKinds: ['ttl', 'container'],
+  final: onEveryNode(() => finalReads(['/x'], 'final-children'), 20_000),
+  goals: [mustSucceed('ttl', 'container')],
   checkers: [dueDates, gone],
 };
 

@@ -112,7 +112,7 @@ test('each of these faults has to meet the server, and not only one of its kind'
 });
 
 test('a run that misses an owed goal of its workload is not exercised', () => {
-  const goals = () => [{ name: 'a purge', isOwed: true, count: 0 }];
+  const goals = [{ kind: 'derived', goalsIn: () => [{ name: 'a purge', isOwed: true, count: 0 }] }];
   const workload = { ...engine.workloads.get('production'), goals };
   const { result } = runSimulated(boundPlan('pause', [0, 0]), workload, {
     now: () => 0,

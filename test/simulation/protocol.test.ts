@@ -1,7 +1,7 @@
 /** The workload `protocol` notices servers that ignore a setting or a timeout. */
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
@@ -39,8 +39,9 @@ test.each([
   ['silent-learners', { initLimit: 3 }, /waited for the ACK of NEWLEADER was/],
   ['silent-learners', { syncLimit: 9 }, /the ACK of a proposal/],
 ])('%s notices servers with %o', (visit, wrong, sentence) => {
-  const final: Workload['final'] = (params) =>
-    protocol.final(params).filter(({ f }) => f === `final-${visit}`);
+  const final = onEveryNode((params) =>
+    protocol.final.operations(params).filter(({ f }) => f === `final-${visit}`),
+  );
   expect(toldOf(run({ ...rulePlan, clients: [] }, { ...protocol, final }, wrong))).toMatch(
     sentence,
   );
@@ -78,7 +79,7 @@ test('the sentence about a lost connection has who closed it, why, and the open 
   };
   const { checks } = run(
     plan,
-    { ...register, operation, owedKinds: [], final: () => [] },
+    { ...register, operation, goals: [], final: onEveryNode(() => []) },
     { maxFrameSizeBytes: 500 },
   );
   expect(checks.find(({ checker }) => checker === 'kept-connections')?.summary).toContain(

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { zk } from '../../src/api/client.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanFault } from '../../src/harness/plan/plan.ts';
 import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -49,8 +50,8 @@ const reading: Workload = {
       return { type: 'ok' };
     },
   }),
-  final: () => finalReads(NAMES.map((name) => `/x/${name}`)),
-  owedKinds: ['setData', 'look'],
+  final: onEveryNode(() => finalReads(NAMES.map((name) => `/x/${name}`))),
+  goals: [mustSucceed('setData', 'look')],
   checkers: [],
 };
 

@@ -1,6 +1,7 @@
 /** The answer to a restore in an ensemble: success means that a quorum has the data. */
 import { expect, test } from 'vitest';
 import type { CommandAnswer } from '../../src/base/server-core.ts';
+import { type Task, until } from '../../src/base/task.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { operatorOf } from '../../src/harness/interfaces/machines.ts';
@@ -8,13 +9,7 @@ import { type Drill, observersExcept } from '../../src/harness/interfaces/observ
 import type { Injection, World } from '../../src/harness/interfaces/world.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Program } from '../../src/program/program.ts';
-import {
-  inSession,
-  insist,
-  perform,
-  type Task,
-  until,
-} from '../../src/systems/zookeeper/nodes/operator/administration.ts';
+import { inSession, insist } from '../../src/systems/zookeeper/nodes/operator/administration.ts';
 import { workloads } from '../../workloads/index.ts';
 
 /** Runs a script on three servers. `/` has the data "newest", and the backups have "a" and "b". */
@@ -33,7 +28,7 @@ function play(
   }
   const drill = (): Drill => ({
     name: 'restore',
-    run: (world, done) => perform(prepared(world), done),
+    run: prepared,
   });
   const counter = workloads.get('counter');
   const observers = [

@@ -36,8 +36,8 @@ test.each(Object.keys(serverBugs))(
 
     const spec = specOf(scopeOfMutant(name), name);
     const steps = allowedSteps(spec, startOf(spec), counterexamples.zab[name]);
-    const lockstep = { follow: (_, world) => follow(steps, new Ensemble(plan, world, () => true)) };
-    const { history } = runOnCores(plan, { ...wrong, lockstep }).recording;
+    const followAll = (_, world) => follow(steps, new Ensemble(plan, world, () => true));
+    const { history } = runOnCores(plan, { ...wrong, follow: followAll }).recording;
     const taken = history.filter(({ f }) => f === 'step').map(({ value }) => value);
     // This patch also drops the event of the COMMIT. The model cannot name a transaction that is applied and not logged.
     const unlike = {

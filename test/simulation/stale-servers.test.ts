@@ -7,7 +7,6 @@ import type { Plan } from '../../src/harness/plan/plan.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { aimedRuns } from '../../src/main-job/list/job-list.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
-import { perform } from '../../src/systems/zookeeper/nodes/operator/administration.ts';
 import { Bystanders } from '../../src/systems/zookeeper/nodes/operator/bystanders.ts';
 import type { Draw } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -47,12 +46,13 @@ test('without faults only the three drills remain, and they pass', () => {
 
 test('a session that outlives the restore fails the drill', () => {
   const counter = workloads.get('counter') as Workload;
-  const drill: Workload['system']['drill'] = () => ({
+  const drill = () => ({
     name: 'restore',
-    run(world, done) {
+    *run(world) {
       const bystanders = new Bystanders(world, '/');
       bystanders.add(1, 1000);
-      perform(bystanders.ready(), () => perform(bystanders.ended(), done));
+      yield* bystanders.ready();
+      return yield* bystanders.ended();
     },
   });
   const observers = [

@@ -1,5 +1,6 @@
 /** The verdicts of the steady run. Faults of the simulation stand in for a host that stalls, and for a bug. */
 import { expect, test } from 'vitest';
+import { derivedGoals } from '../../src/harness/interfaces/workload-goals.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
@@ -39,7 +40,7 @@ test('the operations of the plan pass each default limit, but not without those 
     ops.map((op) => ({ ...op, type: 'ok', client: id })),
   );
   const countsOf = (entries) =>
-    workload.goals({ plan, history: entries }).map(({ count }) => count);
+    derivedGoals(workload, { plan, history: entries }).map(({ count }) => count);
   expect(new Set(countsOf(history))).toEqual(new Set([3]));
   expect(new Set(countsOf(history.filter(({ client }) => client !== 1)))).toEqual(new Set([0]));
 });

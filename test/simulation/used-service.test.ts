@@ -84,7 +84,7 @@ function strike(kind: string, node = 1, isInert = false) {
     system: { nodes: { kind: 'program' }, observers: [], faults: service.faults('zk') },
     spawn: (task) => perform(task, () => {}),
   });
-  nemesis.start();
+  nemesis.start(function* () {});
   runUntil(() => nemesis.records.length > 0 && nemesis.open.length === 0);
   runUntil(() => ['connected', 'lost'].includes(client.session().state));
   return { ...nemesis.records[0], state: client.session().state, hash: stage.hash.hex() };

@@ -9,7 +9,12 @@
 
 import { ZkError } from '../../src/client/core/program.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import {
+  type OperationResult,
+  onEveryNode,
+  type Workload,
+} from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -82,7 +87,7 @@ export const bulk: Workload = {
       return send(op, Array.from({ length: requests }, draw));
     },
   }),
-  final: () => [],
-  owedKinds: ['large-write', 'pipeline'],
+  final: onEveryNode(() => []),
+  goals: [mustSucceed('large-write', 'pipeline')],
   checkers: [],
 };

@@ -12,11 +12,13 @@
  */
 
 import { zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { inSomeRun, mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -80,8 +82,10 @@ export const configuration: Workload = {
     yield* ensureSyncNodes(numberParam(params, 'clients'));
   },
   operation: operationsOf('configuration', { publish, watch }),
-  final: () => finalReads(PATHS),
-  owedKinds: ['publish', 'watch'],
-  sometimes: { 'a watch event led to the last state': countLastStatesSeen },
+  final: onEveryNode(() => finalReads(PATHS)),
+  goals: [
+    mustSucceed('publish', 'watch'),
+    inSomeRun('a watch event led to the last state', countLastStatesSeen),
+  ],
   checkers: configurationCheckers,
 };

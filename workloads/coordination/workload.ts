@@ -30,11 +30,13 @@ import { register, withdrawOwn } from '../../src/client/core/recipes/registratio
 import { hasCode, retried, toTheEnd } from '../../src/client/core/recipes/retry.ts';
 import { acquireLease } from '../../src/client/core/recipes/semaphore.ts';
 import { toText, zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -316,7 +318,7 @@ export const coordination: Workload = {
     observe: madeAnywhere(observeOthers),
     tidy,
   }),
-  final: () => finalReads([SYNC_DIR], 'final-children'),
-  owedKinds: [...kinds, 'tidy'],
+  final: onEveryNode(() => finalReads([SYNC_DIR], 'final-children')),
+  goals: [mustSucceed(...kinds, 'tidy')],
   checkers: coordinationCheckers,
 };

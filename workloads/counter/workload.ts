@@ -16,7 +16,12 @@ import {
   NotAttemptedError,
 } from '../../src/client/core/recipes/counter.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import {
+  type OperationResult,
+  onEveryNode,
+  type Workload,
+} from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { formatHex } from '../../src/wire/zxid.ts';
@@ -71,7 +76,7 @@ export const counter: Workload = {
         return { type: 'ok', value: counterValue(node.data), zxid: formatHex(node.zxid) };
       }),
   }),
-  final: () => finalReads([PATH]),
-  owedKinds: ['increment', 'read'],
+  final: onEveryNode(() => finalReads([PATH])),
+  goals: [mustSucceed('increment', 'read')],
   checkers: counterCheckers,
 };

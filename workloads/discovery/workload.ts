@@ -8,17 +8,19 @@ import { ZkError } from '../../src/client/core/program.ts';
 import { register, withdraw } from '../../src/client/core/recipes/registration.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { type OpaqueSystem, systemIn } from '../../src/harness/define/opaque.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
-  WorkloadParams,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
+  type WorkloadParams,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { Plan, PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { formatHex } from '../../src/wire/zxid.ts';
-import { ensureNode } from '../shared/operations.ts';
+import { ensureNode, meanings } from '../shared/operations.ts';
 import { discoveryCheckers, type RegistryPromises } from './checks.ts';
 
 /** A service registry, as its clients use it. An address is `host:port`. */
@@ -224,11 +226,13 @@ export function discoveryOn(registry: ServiceRegistry, name = 'discovery'): Disc
           throw new Error(`the discovery workload has no operation "${op.f}"`);
       }
     },
-    final: () => [{ id: 'final-look-up', f: 'final-look-up', key: SERVICE }],
-    owedKinds: ['register', 'leave', 'die', 'look-up'],
-    killsClient: ['leave', 'die'],
-    outlivesTimeouts: true,
-    idleErrors: [REGISTERED, NOT_REGISTERED],
+    clients: {
+      // A client that ended after a timeout would look like a provider that died.
+      endsAfter: ({ f }) => f === 'leave' || f === 'die',
+      meaningOf: meanings({ [REGISTERED]: 'idle', [NOT_REGISTERED]: 'idle' }),
+    },
+    final: onEveryNode(() => [{ id: 'final-look-up', f: 'final-look-up', key: SERVICE }]),
+    goals: [mustSucceed('register', 'leave', 'die', 'look-up')],
     checkers: discoveryCheckers(promises),
   };
 }

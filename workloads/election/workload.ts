@@ -26,11 +26,13 @@ import {
   resign,
 } from '../../src/client/core/recipes/election.ts';
 import { part, zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -40,6 +42,7 @@ import {
   ensureNode,
   ensureSyncNodes,
   finalReads,
+  meanings,
   numberParam,
   operationsOf,
   planClients,
@@ -142,9 +145,10 @@ export const election: Workload = {
         return { type: 'ok', value: registerValue(node), zxid: formatHex(node.zxid) };
       }),
   }),
-  final: () => [...finalReads([DIR, STATE]), ...finalReads([DIR], 'final-children')],
-  owedKinds: ['campaign', 'act', 'resign', 'act-late', 'leader'],
-  idleErrors: ['AlreadyHeld', 'NotHeld'],
-  timeoutErrors: ['LockTimeout'],
+  clients: {
+    meaningOf: meanings({ AlreadyHeld: 'idle', NotHeld: 'idle', LockTimeout: 'gave-up' }),
+  },
+  final: onEveryNode(() => [...finalReads([DIR, STATE]), ...finalReads([DIR], 'final-children')]),
+  goals: [mustSucceed('campaign', 'act', 'resign', 'act-late', 'leader')],
   checkers: electionCheckers,
 };

@@ -42,17 +42,25 @@ import {
 import { awaitChange } from '../../src/client/core/recipes/lock.ts';
 import { ensureNode } from '../../src/client/core/recipes/parents.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { inSomeRun, mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { Service } from '../../src/harness/interfaces/world.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { formatHex } from '../../src/wire/zxid.ts';
-import { type Draft, finalReads, operationsOf, planClients } from '../shared/operations.ts';
+import {
+  type Draft,
+  finalReads,
+  meanings,
+  operationsOf,
+  planClients,
+} from '../shared/operations.ts';
 import { hotStandbyCheckers, hotStandbyGoals } from './checks.ts';
 import {
   drawSilence,
@@ -229,13 +237,19 @@ export const hotStandby: Workload = {
   }),
   setup: () => ensureNode(zk, DIR),
   operation: operationsOf('hot-standby', { stand, edit, read, quit, 'final-log': finalLog }),
-  final: () => [{ id: 'final-log', f: 'final-log', key: KEY }, ...finalReads([DIR])],
-  services: () => new Map([...journalServices(), [NAME_NODES, nameNodes()]]),
-  owedKinds: ['stand', 'edit', 'read', 'quit'],
-  // An active NameNode does not need ZooKeeper.
-  offlineKinds: ['edit', 'read'],
-  idleErrors: ['AlreadyHeld', 'Standby', 'NotHeld'],
-  sometimes: hotStandbyGoals,
+  clients: {
+    services: () => new Map([...journalServices(), [NAME_NODES, nameNodes()]]),
+    *prepare({ f }) {
+      // An active NameNode does not need ZooKeeper.
+      if (f !== 'edit' && f !== 'read') yield { call: 'connected' };
+    },
+    meaningOf: meanings({ AlreadyHeld: 'idle', Standby: 'idle', NotHeld: 'idle' }),
+  },
+  final: onEveryNode(() => [{ id: 'final-log', f: 'final-log', key: KEY }, ...finalReads([DIR])]),
+  goals: [
+    mustSucceed('stand', 'edit', 'read', 'quit'),
+    ...Object.entries(hotStandbyGoals).map(([name, countIn]) => inSomeRun(name, countIn)),
+  ],
   checkers: hotStandbyCheckers,
 };
 

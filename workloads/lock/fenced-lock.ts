@@ -30,11 +30,13 @@
 
 import { acquireLock, type LockMode, releaseLock } from '../../src/client/core/recipes/lock.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -44,6 +46,7 @@ import {
   type Draft,
   ensureNode,
   finalReads,
+  meanings,
   operationsOf,
   planClients,
 } from '../shared/operations.ts';
@@ -60,12 +63,13 @@ export interface FencedLock {
   readonly title: string;
   /** The request for the lock in each kind of acquisition. */
   readonly acquisitions: Readonly<Record<string, LockMode>>;
-  readonly sometimes?: NonNullable<Workload['sometimes']>;
+  /** Goals in addition to the success of each kind of operation. */
+  readonly goals?: Workload['goals'];
 }
 
 type Use = 'store' | 'load';
 
-export function fencedLock({ name, title, acquisitions, sometimes }: FencedLock): Workload {
+export function fencedLock({ name, title, acquisitions, goals = [] }: FencedLock): Workload {
   const dir = `/${name}`;
   const hasShared = Object.values(acquisitions).includes('shared');
   return {
@@ -90,12 +94,20 @@ export function fencedLock({ name, title, acquisitions, sometimes }: FencedLock)
       ...(hasShared ? { load: (op, context) => use('load', op, context) } : {}),
       release,
     }),
-    final: () => [...finalReads([dir]), ...finalReads([dir], 'final-children')],
-    services: () => new Map([[STORE, fencedStore()]]),
-    owedKinds: [...Object.keys(acquisitions), 'store', ...(hasShared ? ['load'] : []), 'release'],
-    idleErrors: ['AlreadyHeld', 'NotHeld', 'BeliefEnded'],
-    timeoutErrors: ['LockTimeout'],
-    ...(sometimes === undefined ? {} : { sometimes }),
+    clients: {
+      services: () => new Map([[STORE, fencedStore()]]),
+      meaningOf: meanings({
+        AlreadyHeld: 'idle',
+        NotHeld: 'idle',
+        BeliefEnded: 'idle',
+        LockTimeout: 'gave-up',
+      }),
+    },
+    final: onEveryNode(() => [...finalReads([dir]), ...finalReads([dir], 'final-children')]),
+    goals: [
+      mustSucceed(...Object.keys(acquisitions), 'store', ...(hasShared ? ['load'] : []), 'release'),
+      ...goals,
+    ],
     checkers: lockCheckers,
   };
 }

@@ -5,7 +5,7 @@
 import { HIGH_WATER_BYTES } from '../../src/client/core/session-machine.ts';
 import { toBytes, zk } from '../../src/client/core/zk.ts';
 import type { Goal } from '../../src/harness/interfaces/result.ts';
-import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../../src/harness/interfaces/workload.ts';
 import { defaultConfig } from '../../src/server/core/context/config.ts';
 import { defaultThresholds } from '../../src/server/core/context/thresholds.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
@@ -83,8 +83,7 @@ export const steady: Workload = {
     }
     return { type: 'ok' };
   },
-  final: () => [],
-  owedKinds: [],
-  goals: (evidence) => goalsOf(evidence as Evidence),
+  final: onEveryNode(() => []),
+  goals: [{ kind: 'derived', goalsIn: (evidence) => goalsOf(evidence as Evidence) }],
   checkers: [],
 };

@@ -13,11 +13,14 @@ import type { Prng } from '../../src/base/prng.ts';
 import { messageOf } from '../../src/base/thrown.ts';
 import { ZkError } from '../../src/client/core/program.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  hasTimedOut,
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { Service } from '../../src/harness/interfaces/world.ts';
 import type { ClusterSpec, PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { RealHost } from '../../src/harness/world/real/real-server.ts';
@@ -188,22 +191,27 @@ export const production: Workload = {
   name: 'production',
   title: 'Large values, restarts and an operator, on servers that are set up as in production',
   *setup(params) {
-    yield* protocol.setup(params);
+    yield* protocol.setup?.(params) ?? [];
     for (const path of [SMALL_NODE, ...LARGE_NODES]) yield* ensureNode(path);
   },
   operation: (op, context) => (operations[op.f] ?? protocol.operation)(op, context),
-  final: (params) => [
+  clients: {
+    services: () => new Map(Object.entries(services)),
+    endsAfter: ({ f }, result) => f === 'restart' || hasTimedOut(result),
+    meaningOf: (error) => (error === NO_RESTART ? 'idle' : protocol.clients?.meaningOf?.(error)),
+  },
+  final: onEveryNode((params) => [
     ...finalReads([SMALL_NODE]),
     ...(numberParam(params, 'nodes') === 1
       ? [{ id: 'final-expiry', f: 'final-expiry' }]
-      : protocol.final(params)),
+      : protocol.final.operations(params)),
     { id: 'final-operator', f: 'final-operator', limitMs: FINAL_LIMIT_MS },
+  ]),
+  goals: [
+    mustSucceed('write'),
+    { kind: 'derived', goalsIn: (evidence) => fileGoals(evidence as Evidence) },
+    { kind: 'derived', goalsIn: (evidence) => peerGoals(evidence as Evidence) },
   ],
-  services: () => new Map(Object.entries(services)),
-  owedKinds: ['write'],
-  idleErrors: [...(protocol.idleErrors ?? []), NO_RESTART],
-  killsClient: ['restart'],
-  goals: (evidence) => [...fileGoals(evidence as Evidence), ...peerGoals(evidence as Evidence)],
   checkers: [
     productionFiles,
     productionPeers,

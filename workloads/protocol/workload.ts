@@ -5,11 +5,13 @@
  */
 
 import { zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeperWithRules } from '../../src/systems/zookeeper/nodes/client-rules.ts';
@@ -19,6 +21,7 @@ import { formatHex } from '../../src/wire/zxid.ts';
 import {
   ensureNode,
   finalReads,
+  meanings,
   numberParam,
   operationsOf,
   planClients,
@@ -77,7 +80,6 @@ export const protocol: Workload = {
   title:
     'Clients that misbehave: wrong passwords, malformed requests, slow reading, silence, and too much at once',
   system: { ...system, observers: [...system.observers, { kind: 'checks', goals: visitGoals }] },
-  share: 2,
   plan(params) {
     const names = Object.keys(visits).filter((name) => visits[name]?.isAlone !== true);
     const concurrency = Math.min(params.concurrency, MAX_CLIENTS);
@@ -121,7 +123,8 @@ export const protocol: Workload = {
       ),
     ),
   }),
-  final: (params) => [
+  clients: { meaningOf: meanings({ [NOT_POSSIBLE]: 'idle' }) },
+  final: onEveryNode((params) => [
     ...finalReads([KEPT]),
     ...Object.entries(visits).flatMap(([name, kind], index): PlanOperation[] => {
       if (!isFinal(name, params)) return [];
@@ -130,8 +133,7 @@ export const protocol: Workload = {
       const { server = ((index + numberParam(params, 'turn')) % nodes) + 1, modes } = kind;
       return [modes === undefined ? Object.assign(op, { value: Math.min(server, nodes) }) : op];
     }),
-  ],
-  owedKinds: ['setData'],
-  idleErrors: [NOT_POSSIBLE],
+  ]),
+  goals: [mustSucceed('setData')],
   checkers: [protocolAnswers],
 };

@@ -13,7 +13,12 @@
 
 import { put, type QueueItem, take } from '../../src/client/core/recipes/queue.ts';
 import { toText, zk } from '../../src/client/core/zk.ts';
-import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import {
+  type OperationResult,
+  onEveryNode,
+  type Workload,
+} from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -57,7 +62,7 @@ export const queue: Workload = {
   }),
   setup: () => ensureNode(DIR),
   operation: operationsOf('queue', { put: putItem, take: takeItem }),
-  final: () => [...finalReads([DIR]), ...finalReads([DIR], 'final-children')],
-  owedKinds: ['put', 'take'],
+  final: onEveryNode(() => [...finalReads([DIR]), ...finalReads([DIR], 'final-children')]),
+  goals: [mustSucceed('put', 'take')],
   checkers: queueCheckers,
 };

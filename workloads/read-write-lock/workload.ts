@@ -2,6 +2,8 @@
  * Many readers or one writer. Clients that load from a fenced store share the lock, and a client that stores
  * excludes all others (fenced-lock.ts has the operations).
  */
+
+import { inSomeRun } from '../../src/harness/interfaces/workload-goals.ts';
 import { sharedHolds } from '../lock/checks.ts';
 import { fencedLock } from '../lock/fenced-lock.ts';
 
@@ -10,5 +12,5 @@ export const readWriteLock = fencedLock({
   name: 'read-write-lock',
   title: 'A shared and exclusive lock: its readers load from a fenced store, its writers store',
   acquisitions: { 'acquire-shared': 'shared', 'acquire-exclusive': 'exclusive' },
-  sometimes: { 'two readers held a lock at once': sharedHolds },
+  goals: [inSomeRun('two readers held a lock at once', sharedHolds)],
 });

@@ -19,7 +19,12 @@
 
 import { ZkError } from '../../src/client/core/program.ts';
 import { toText, zk } from '../../src/client/core/zk.ts';
-import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import {
+  type OperationResult,
+  onEveryNode,
+  type Workload,
+} from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { formatHex } from '../../src/wire/zxid.ts';
@@ -128,10 +133,10 @@ export const register: Workload = {
         return { type: 'ok', value: registerValue(node), zxid: formatHex(node.zxid) };
       }),
   }),
-  final(params) {
+  final: onEveryNode((params) => {
     const keys = numberParam(params, 'keys');
     return finalReads(Array.from({ length: keys }, (_, key) => `${DIR}/${key}`));
-  },
-  owedKinds: ['write', 'cas', 'read', 'plain-read'],
+  }),
+  goals: [mustSucceed('write', 'cas', 'read', 'plain-read')],
   checkers: registerCheckers,
 };

@@ -23,11 +23,13 @@ import {
   withdraw,
 } from '../../src/client/core/recipes/registration.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { inSomeRun, mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -36,6 +38,7 @@ import {
   ensureNode,
   ensureSyncNodes,
   finalReads,
+  meanings,
   numberParam,
   operationsOf,
   planClients,
@@ -139,9 +142,11 @@ export const registration: Workload = {
       keep(KEPT_DIR, keptName(client), (op.value as { readonly forMs: number }).forMs),
     evict,
   }),
-  final: () => [...finalReads([DIR]), ...finalReads([DIR], 'final-children')],
-  owedKinds: ['register', 'withdraw', 'watch', 'keep', 'evict'],
-  idleErrors: ['NotRegistered'],
-  sometimes: { 'a provider went with its session': providersLost },
+  clients: { meaningOf: meanings({ NotRegistered: 'idle' }) },
+  final: onEveryNode(() => [...finalReads([DIR]), ...finalReads([DIR], 'final-children')]),
+  goals: [
+    mustSucceed('register', 'withdraw', 'watch', 'keep', 'evict'),
+    inSomeRun('a provider went with its session', providersLost),
+  ],
   checkers: registrationCheckers,
 };

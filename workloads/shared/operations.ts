@@ -15,6 +15,7 @@ import {
   zk,
 } from '../../src/client/core/zk.ts';
 import type {
+  ErrorMeaning,
   OperationResult,
   Workload,
   WorkloadParams,
@@ -73,6 +74,14 @@ export function operationsOf(name: string, operations: Operations): Workload['op
     if (run === undefined) throw new Error(`the ${name} workload has no operation "${op.f}"`);
     return run(op, context);
   };
+}
+
+/** Builds `meaningOf` from a table of errors. */
+export function meanings(
+  table: Readonly<Record<string, ErrorMeaning>>,
+): (error: string) => ErrorMeaning | undefined {
+  const byError = new Map(Object.entries(table));
+  return (error) => byError.get(error);
 }
 
 export const SYNC_DIR = '/sync';

@@ -16,16 +16,25 @@ import { ZkError } from '../../src/client/core/program.ts';
 import { takeSegment } from '../../src/client/core/recipes/segment.ts';
 import { SnowflakeMaker } from '../../src/client/core/recipes/snowflake.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { formatHex } from '../../src/wire/zxid.ts';
-import { ensureNode, finalReads, keyOf, operationsOf, planClients } from '../shared/operations.ts';
+import {
+  ensureNode,
+  finalReads,
+  keyOf,
+  meanings,
+  operationsOf,
+  planClients,
+} from '../shared/operations.ts';
 import { snowflakeCheckers } from './checks.ts';
 
 const WORKERS = '/workers';
@@ -106,8 +115,8 @@ export const snowflake: Workload = {
     'give-back': giveBack,
     'take-segment': takeBlock,
   }),
-  final: () => finalReads([SEGMENTS]),
-  owedKinds: ['make-ids', 'give-back', 'take-segment'],
-  idleErrors: ['NoWorkerNumber'],
+  clients: { meaningOf: meanings({ NoWorkerNumber: 'idle' }) },
+  final: onEveryNode(() => finalReads([SEGMENTS])),
+  goals: [mustSucceed('make-ids', 'give-back', 'take-segment')],
   checkers: snowflakeCheckers,
 };

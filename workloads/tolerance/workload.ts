@@ -4,7 +4,8 @@
  */
 
 import { toText, zk } from '../../src/client/core/zk.ts';
-import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import { observingChecker, patternFault } from '../../src/harness/tolerance/pattern-fault.ts';
 import { paxos } from '../../src/systems/zookeeper/checkers/paxos.ts';
 import { slowFlushesMs } from '../../src/systems/zookeeper/facts/server-reports.ts';
@@ -54,7 +55,7 @@ export const tolerance: Workload = {
     },
   }),
   // Each server has to take a write after the last heal.
-  final: () => [{ id: 'final', f: 'write', key: pathOf(0) }],
-  owedKinds: ['write'],
+  final: onEveryNode(() => [{ id: 'final', f: 'write', key: pathOf(0) }]),
+  goals: [mustSucceed('write')],
   checkers: [observingChecker],
 };

@@ -17,12 +17,14 @@
 
 import { ZkError } from '../../src/client/core/program.ts';
 import { part, zk } from '../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  Workload,
-  WorkloadParams,
+import {
+  type OperationContext,
+  type OperationResult,
+  onEveryNode,
+  type Workload,
+  type WorkloadParams,
 } from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -366,8 +368,6 @@ export function treeWorkload(awaitMs = 400, watchers = 0, hasLargeValues = false
     title:
       'Everything that a client can ask, many requests at once, judged by the contract of ZooKeeper',
     system: zookeeper,
-    // The others use a few requests each. Most bugs of servers show here first.
-    share: 5,
     plan: (params) => {
       const clients = Array.from({ length: params.concurrency }, (_, id) =>
         drawClient(params, id, id >= Math.max(1, params.concurrency - watchers)),
@@ -380,11 +380,11 @@ export function treeWorkload(awaitMs = 400, watchers = 0, hasLargeValues = false
     },
     setup,
     operation: operations({ awaitMs, hasLargeValues }),
-    final: () => [
+    final: onEveryNode(() => [
       ...finalReads(['/t/m/1', '/t/m/2', KEPT]),
       ...finalReads(['/t', '/t/q'], 'final-children'),
-    ],
-    owedKinds: ['setData', 'burst'],
+    ]),
+    goals: [mustSucceed('setData', 'burst')],
     checkers: treeCheckers,
   };
 }

@@ -11,7 +11,12 @@
 
 import { nextId } from '../../src/client/core/recipes/unique-id.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import {
+  type OperationResult,
+  onEveryNode,
+  type Workload,
+} from '../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../src/harness/interfaces/workload-goals.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -44,7 +49,7 @@ export const uniqueIds: Workload = {
     for (const path of PATHS) yield* ensureNode(path);
   },
   operation: operationsOf('unique-ids', { 'next-id': next }),
-  final: () => [...finalReads(PATHS), ...finalReads(PATHS, 'final-children')],
-  owedKinds: ['next-id'],
+  final: onEveryNode(() => [...finalReads(PATHS), ...finalReads(PATHS, 'final-children')]),
+  goals: [mustSucceed('next-id')],
   checkers: uniqueIdsCheckers,
 };

@@ -5,7 +5,8 @@
 import type { Checker } from '../../checker/checker.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
-import type { Workload } from '../interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../interfaces/workload.ts';
+import { mustSucceed, requiredKinds } from '../interfaces/workload-goals.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 
 type Params = Plan['workloadParams'];
@@ -25,9 +26,6 @@ export function combineWorkloads(
     parts.find((part) => id.startsWith(within(part, ''))) ??
     (parts[client % parts.length] as Workload);
   const partOf = ({ op = '', client = 0 }: HistoryEntry): string => ownerOf(op, client).name;
-  const union = (list: (part: Workload) => readonly string[] | undefined): string[] => [
-    ...new Set(parts.flatMap((part) => list(part) ?? [])),
-  ];
   return {
     ...about,
     system: parts[0].system,
@@ -49,19 +47,22 @@ export function combineWorkloads(
       };
     },
     *setup(params) {
-      for (const part of parts) yield* part.setup(paramsOf(part, params));
+      for (const part of parts) yield* part.setup?.(paramsOf(part, params)) ?? [];
     },
     operation(op, context) {
       const client = Math.floor(context.client / parts.length);
       return ownerOf(op.id, context.client).operation(op, { ...context, client });
     },
-    final: (params) => parts.flatMap((part) => named(part, part.final(paramsOf(part, params)))),
-    services: () => new Map(parts.flatMap((part) => [...(part.services?.() ?? [])])),
-    owedKinds: union((part) => part.owedKinds),
-    idleErrors: union((part) => part.idleErrors),
-    timeoutErrors: union((part) => part.timeoutErrors),
-    partOf,
+    clients: {
+      services: () => new Map(parts.flatMap((part) => [...(part.clients?.services?.() ?? [])])),
+      meaningOf: (error) => parts.map((part) => part.clients?.meaningOf?.(error)).find(Boolean),
+      partOf,
+    },
+    final: onEveryNode((params) =>
+      parts.flatMap((part) => named(part, part.final.operations(paramsOf(part, params)))),
+    ),
     checkers: parts.flatMap((part) => checkersWithin(part, partOf)),
+    goals: [mustSucceed(...new Set(parts.flatMap((part) => requiredKinds(part))))],
   };
 }
 

@@ -5,7 +5,6 @@
 
 import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
-import type { Checker } from '../../checker/checker.ts';
 import type { Composed } from '../../checker/compose.ts';
 import { plainValue } from '../../checker/history/plain-value.ts';
 import type { Operation } from '../../checker/history.ts';
@@ -19,7 +18,15 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { reportsRoles } from '../interfaces/roles.ts';
 import type { ScriptStep } from '../interfaces/script-step.ts';
-import type { OperationResult, Workload, WorkloadParams } from '../interfaces/workload.ts';
+import type {
+  FinalPhase,
+  OperationResult,
+  Workload,
+  WorkloadChecker,
+  WorkloadGoal,
+  WorkloadParams,
+} from '../interfaces/workload.ts';
+import { mustSucceed } from '../interfaces/workload-goals.ts';
 import { missedSuccessGoal } from '../judge/answers.ts';
 import { assertionsOfChecks } from '../judge/assertions.ts';
 import { judgeDespiteStall } from '../judge/stalls.ts';
@@ -309,7 +316,6 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   const mayBeRead = (f: string): boolean => staysVoid(f, system.nodes.kind === 'module');
   const checks = checksOf(name, check);
   const allowsLag = checks.some((one) => typeof one === 'function');
-  const ofOutput = checks.filter(isOutputCheck);
   const finals = final.map((draft, index) => ({
     id: `final-${index + 1}`,
     ...checkedDraft(`a final operation of the workload ${name}`, draft),
@@ -337,6 +343,17 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       });
       return { id, ops };
     });
+  const goals: WorkloadGoal[] = [
+    mustSucceed(...Object.keys(operations)),
+    {
+      kind: 'derived',
+      goalsIn: (evidence) => missedSuccessGoal(workload, minSuccessPercent, evidence),
+    },
+  ];
+  if (forwards) goals.push({ kind: 'planned-success' });
+  for (const one of checks.filter(isOutputCheck))
+    goals.push({ kind: 'derived', goalsIn: (evidence) => one.goals(evidence) });
+  for (const message of mustReach ?? []) goals.push({ kind: 'assertion', message });
   const workload: Workload = {
     name,
     title: `${system.name}: ${name}`,
@@ -352,10 +369,12 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       for (const f of mayHang ?? []) checkName(name, f, operations, 'mayHang');
       return { clients, workloadParams: {} };
     },
-    needsNewCluster: setup === undefined,
-    *setup(): Program<void> {
-      if (setup !== undefined) yield withClient((client: Client) => setup.call(definition, client));
-    },
+    script: definition.script,
+    ...(setup !== undefined && {
+      *setup(): Program<void> {
+        yield withClient((client: Client) => setup.call(definition, client));
+      },
+    }),
     *operation({ f, key, value: drawn }, context): Program<OperationResult> {
       const run = operations[f] ?? (forwards ? forward : undefined);
       if (run === undefined) throw unknownOperation(name, f, operations, 'the plan');
@@ -382,30 +401,24 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       const isVoid = (drawn ?? null) !== null && mayBeRead(f);
       return isVoid ? { type: 'ok', isVoid } : { type: 'ok' };
     },
-    final: () => finals,
-    ...(settleMs === undefined
-      ? catchUpOf(finals, catchUpMs ?? (allowsLag ? undefined : 0), progressMs)
-      : { catchUp: { reads: finals, withinMs: settleMs, isUntilAccepted: true } }),
-    mayRefuseFinal: true,
-    script: definition.script,
-    timeoutMs,
-    pipeline,
-    mustReach,
-    progress:
-      progressMs === 'never'
-        ? undefined
-        : { withinMs: progressMs, failoverMs: failoverProgressMs, callMs: callLimitMs },
-    owedKinds: Object.keys(operations),
-    ...(forwards && { requiresPlannedKinds: true }),
-    mistakes: (history) => [
-      ...new Set(checks.flatMap((one) => mistakesIn(history, one, mayBeRead))),
-    ],
-    readsOutput: ofOutput.length > 0,
-    goals: (evidence) => [
-      ...missedSuccessGoal(workload, minSuccessPercent, evidence),
-      ...ofOutput.flatMap((one) => one.goals(evidence)),
-    ],
-    checkers: checks.map((one) => ({ ...checkerOf(one), toleratesStalls: true })),
+    limits: {
+      timeoutMs,
+      pipeline,
+      progress:
+        progressMs === 'never'
+          ? undefined
+          : { withinMs: progressMs, failoverMs: failoverProgressMs, callMs: callLimitMs },
+    },
+    final:
+      settleMs === undefined
+        ? finalPhaseOf(finals, catchUpMs ?? (allowsLag ? undefined : 0), progressMs)
+        : { kind: 'until-accepted', operations: () => finals, withinMs: settleMs },
+    checkers: checks.map((one) => ({
+      ...checkerOf(one),
+      toleratesStalls: true,
+      mistakesIn: (history) => mistakesIn(history, one, mayBeRead),
+    })),
+    goals,
   };
   return workload;
 }
@@ -425,17 +438,18 @@ function withClient<Client>(use: (client: Client) => unknown): ClientCall {
 }
 
 /** Only reads can be tried without a record: another operation, such as `drain`, may change the data. */
-function catchUpOf(
+function finalPhaseOf(
   finals: readonly PlanOperation[],
   ms: number | undefined,
   progressMs: number | 'never' = 'never',
-): Pick<Workload, 'catchUp' | 'quietMs'> {
+): FinalPhase {
+  const operations = (): readonly PlanOperation[] => finals;
   const patienceMs = Math.max(MIN_SERVING_LIMIT_MS, progressMs === 'never' ? 0 : progressMs);
   if (finals.every(({ f }) => f === 'read'))
-    return { catchUp: { reads: finals, withinMs: ms ?? patienceMs } };
+    return { kind: 'until-agreed', operations, withinMs: ms ?? patienceMs };
   return ms === undefined
-    ? { quietMs: DEFAULT_QUIET_MS, catchUp: { reads: [], withinMs: patienceMs } }
-    : { quietMs: ms };
+    ? { kind: 'repeated', operations, quietMs: DEFAULT_QUIET_MS, withinMs: patienceMs }
+    : { kind: 'some-node', operations, quietMs: ms };
 }
 
 function isOutputCheck(check: Check): check is OutputCheck {
@@ -471,9 +485,13 @@ function checksOf(name: string, check: Check | readonly Check[]): readonly Check
   );
 }
 
-function checkerOf(check: Check): Checker<Evidence> {
+function checkerOf(check: Check): WorkloadChecker {
   if (isOutputCheck(check))
-    return { ...check, check: (evidence) => inModel(evidence, () => check.check(evidence)) };
+    return {
+      ...check,
+      readsOutput: true,
+      check: (evidence) => inModel(evidence, () => check.check(evidence)),
+    };
   if (typeof check === 'function') {
     const name = check.name === '' || check.name === 'check' ? 'operations' : check.name;
     return {

@@ -48,7 +48,7 @@ export class NodeAnswers {
   constructor(workload: Workload, plan: Plan) {
     const { kindOf } = workload.system;
     this.#takesProgress = (node) => kindOf?.(node, plan.cluster.nodes)?.progress !== false;
-    this.#hasFinals = workload.final(plan.workloadParams).length > 0;
+    this.#hasFinals = workload.final.operations(plan.workloadParams).length > 0;
   }
 
   /** Reads the entries that were added to this history since the last call. */

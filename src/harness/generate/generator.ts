@@ -11,9 +11,10 @@ import { sparedNodes } from '../interfaces/node-kinds.ts';
 import { observerOf } from '../interfaces/observer.ts';
 import { clusterFor, type Triggers } from '../interfaces/planner.ts';
 import { askedRolesOf, reportsRoles } from '../interfaces/roles.ts';
+import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
 import type { System } from '../interfaces/system.ts';
-import type { Workload } from '../interfaces/workload.ts';
+import { hasTrialReads, type Workload, type WorkloadParams } from '../interfaces/workload.ts';
 import type { WorldName } from '../interfaces/world.ts';
 import { faultKindsOf, laneOf, lanes, leavesAlive } from '../nemesis/faults.ts';
 import {
@@ -44,7 +45,7 @@ import { sparingNodes } from './spare-nodes.ts';
 export interface PlanOptions {
   /** Hex text. */
   readonly seed: string;
-  readonly workload: Workload;
+  readonly workload: Runnable;
   /** Names of the fault table, or of the system's own faults. */
   readonly nemesis: readonly string[];
   /** The user has chosen `nemesis`. It then replaces the script of the workload. */
@@ -85,6 +86,7 @@ const MODES_EVERY_MS = 1000;
 export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   const { seed, workload, nodes, world, zoo } = asked;
   const { system } = workload;
+  const { limits, final } = asWorkload(workload) ?? {};
   const stream = (label: string): Prng => prngStream(seed, label);
   const isSimulated = world === 'simulation';
   const knobPrng = isSimulated && scenario?.isSteady !== true ? stream('knobs') : undefined;
@@ -137,8 +139,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   // One of two nodes is no majority, so a safe system may have to wait for the other.
   const failoverProgressMs =
     reportsRoles(system) &&
-    (workload.progress?.failoverMs ??
-      (nodes - sparedNodes(system, nodes).length > 2 && progressMs));
+    (limits?.progress?.failoverMs ?? (nodes - sparedNodes(system, nodes).length > 2 && progressMs));
   const waits = (phased?.phases.length ?? 0) + (progressMs === undefined ? 0 : 1);
   const reserveMs =
     faults.some(waitsForSystem) || waits > 0
@@ -152,7 +153,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   // Enough operations for faults that had to wait, and for the recovery.
   const opsForMs = Math.ceil((timeLimitMs * 1.5) / calm) + 4000 + reserveMs;
   const params = { concurrency, nodes, timeLimitMs: opsForMs, prng: stream };
-  const { clients: busy, workloadParams: drawnParams } = workload.plan(params);
+  const { clients: busy, workloadParams: drawnParams } = operationsOf(workload, params);
   const drawn = {
     clients: calm === 1 ? busy : busy.map((client) => calmed(client, calm)),
     workloadParams: drawnParams,
@@ -167,7 +168,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     cluster,
     knobs: {
       ...knobs,
-      operationTimeoutMs: workload.timeoutMs ?? knobs.operationTimeoutMs,
+      operationTimeoutMs: limits?.timeoutMs ?? knobs.operationTimeoutMs,
       ...(progressMs === undefined ? {} : { progressMs }),
       ...(typeof failoverProgressMs === 'number' && { failoverProgressMs }),
       ...scenario?.knobs,
@@ -186,8 +187,8 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
         progressMs ?? 0,
         ...faults.flatMap(({ servingWithinMs }) => servingWithinMs ?? []),
       ),
-      quietMs: workload.quietMs,
       ...(knobPrng && system.planner?.ending?.(cluster, params, stream('end'))),
+      quietMs: final === undefined || hasTrialReads(final) ? undefined : final.quietMs,
       ...scenario?.final,
     }),
     modesEveryMs: scenario?.modesEveryMs,
@@ -202,6 +203,11 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   });
   const isTuned = scenario !== undefined && scenario.skipsTuning !== true;
   return (isTuned ? system.planner?.tune?.(plan) : undefined) ?? plan;
+}
+
+/** Only a workload has clients. The scenario has the behaviour of a lockstep run, or the name of a search. */
+function operationsOf(runnable: Runnable, params: WorkloadParams): ReturnType<Workload['plan']> {
+  return asWorkload(runnable)?.plan(params) ?? { clients: [], workloadParams: {} };
 }
 
 function withoutUndefined<T>(members: Overrides<T>): T {
@@ -248,7 +254,7 @@ function scriptOf(
   const script = scenario?.script;
   const own = typeof script === 'function' ? script(draw) : script;
   if (own?.length === 0) return { faults: [], lengthMs: 0 };
-  const steps = own ?? (isNemesisChosen === true ? undefined : workload.script);
+  const steps = own ?? (isNemesisChosen === true ? undefined : asWorkload(workload)?.script);
   if (steps === undefined) return undefined;
   const { system } = workload;
   const failoverMs = askedMs ?? askedRolesOf(system)?.failoverMs;
@@ -313,7 +319,8 @@ function mustFailOver(
 
 /** The default leaves time for the backoff of a client library, for a failover, and for a few calls that time out. */
 function progressLimitOf({ workload, failoverMs }: PlanOptions): number | undefined {
-  const { progress, system, timeoutMs = 0 } = workload;
+  const { system } = workload;
+  const { progress, timeoutMs = 0 } = asWorkload(workload)?.limits ?? {};
   if (progress === undefined) return undefined;
   const timeMs = failoverMs ?? askedRolesOf(system)?.failoverMs;
   const recoveryMs = typeof timeMs === 'number' ? 2 * timeMs : 0;
@@ -325,7 +332,7 @@ function progressLimitOf({ workload, failoverMs }: PlanOptions): number | undefi
 function meanPauseMs({ workload, seed, concurrency, nodes }: PlanOptions): number {
   const timeLimitMs = 2000;
   const prng = (label: string): Prng => prngStream(seed, label);
-  const { clients } = workload.plan({ concurrency, nodes, timeLimitMs, prng });
+  const { clients } = operationsOf(workload, { concurrency, nodes, timeLimitMs, prng });
   return timeLimitMs / Math.min(...clients.map(({ ops }) => ops.length));
 }
 

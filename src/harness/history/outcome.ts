@@ -42,10 +42,10 @@ export const unknownOutcomeOf = (
 /** Returns the members of a history entry that say whether a server answered. Only a `fail` needs them. */
 export function answerMarks(
   { type, error = '' }: Ending,
-  { system, idleErrors }: Pick<Workload, 'system' | 'idleErrors'>,
+  { system, clients }: Pick<Workload, 'system' | 'clients'>,
 ): Pick<HistoryEntry, 'isAnswered' | 'isIdle'> {
   if (type !== 'fail') return {};
-  if (idleErrors?.includes(error) === true) return { isAnswered: false, isIdle: true };
+  if (clients?.meaningOf?.(error) === 'idle') return { isAnswered: false, isIdle: true };
   return {
     isAnswered: !NO_ANSWER_ERRORS.has(error) && !unansweredErrorsOf(system).includes(error),
   };

@@ -78,7 +78,7 @@ interface RealTime {
 }
 
 interface Bootstrapping {
-  /** Calls `System.bootstrap`, and returns false if it has to be called again. Throws a WorldError if it fails. */
+  /** Calls `AskedRoles.bootstrap`, and returns false if it has to be called again. Throws a WorldError if it fails. */
   bootstrap(): Task<boolean>;
 }
 

@@ -20,6 +20,8 @@ export interface SystemTraits {
   readonly properties?: ReadonlyMap<string, string>;
   /** How reports show the events of the nodes. */
   readonly protocol?: ProtocolView;
+  /** By the name of a workload: its weight among the workloads of many simulated runs. Default: 1. */
+  readonly shares?: ReadonlyMap<string, number>;
   /** The lines of `sessions.ndjson`. Default: JSON. */
   readonly sessions?: SessionFormat;
   /** Converts the records of a stored run to their present format. It must leave present records as they are. */

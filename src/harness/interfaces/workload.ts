@@ -1,133 +1,138 @@
-/** A workload: the operations of clients, and the checkers that judge them. */
+/** A workload: the operations of clients, and the checkers that check their history. */
 
 import type { Prng } from '../../base/prng.ts';
 import type { Checker } from '../../checker/checker.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program } from '../../program/program.ts';
 import type { Assertion } from '../output/assertion-line.ts';
-import type { Behaviour, ComparedStep } from '../plan/behaviour.ts';
-import type { Plan, PlanClient, PlanOperation } from '../plan/plan.ts';
+import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { Evidence } from './evidence.ts';
 import type { Goal } from './result.ts';
 import type { ScriptStep } from './script-step.ts';
-import type { Search } from './search.ts';
 import type { System } from './system.ts';
-import type { Service, World } from './world.ts';
+import type { Service } from './world.ts';
 
-/** The operations of clients, and the checkers that judge them. `defineWorkload` builds one. All that it inherits is optional. */
-export interface Workload extends WorkloadPlans, ClientConduct, WorkloadPhases, WorkloadJudging {
-  /** `--workload` chooses it by this name. */
+/** The operations of clients, and the checkers that check their history. `defineWorkload` builds one. */
+export interface Workload {
+  /** Plans and `--workload` use this name. */
   readonly name: string;
   /** One sentence for `list`. */
   readonly title: string;
   /** The system whose clients run the operations. */
   readonly system: System;
-  /** Draws the operations of each client. `workloadParams` is stored in the plan, for `setup`, `final` and the checkers. */
-  plan(params: WorkloadParams): {
-    readonly clients: readonly PlanClient[];
-    readonly workloadParams: Readonly<Record<string, number | string>>;
-  };
-  /** Runs once, before the first operation. */
-  setup(workloadParams: Readonly<Record<string, number | string>>): Program<void>;
-  /** Carries out one operation of the plan. */
-  operation(operation: PlanOperation, context: OperationContext): Program<OperationResult>;
-  /** The operations that run on each node after the last heal, usually reads. */
-  final(workloadParams: Readonly<Record<string, number | string>>): readonly PlanOperation[];
-  /** A run in which one of these kinds of operations never succeeds is not exercised. */
-  readonly owedKinds: readonly string[];
-  /** They judge the history. */
-  readonly checkers: readonly Checker<Evidence>[];
-}
-
-/** Plans other than drawn operations under drawn faults. */
-export interface WorkloadPlans {
-  /** These faults run instead of drawn ones. */
+  /** Generates the operations of each client. `workloadParams` is stored in the plan, for `setup`, `final` and the checkers. */
+  plan(params: WorkloadParams): Pick<Plan, 'clients' | 'workloadParams'>;
+  /** These faults run instead of generated ones. */
   readonly script?: readonly ScriptStep[] | undefined;
-  /** Present if its plans are behaviours of a model, which the nodes follow step by step. */
-  readonly lockstep?: Lockstep;
-  /** Present if each of its plans runs one of these searches. */
-  readonly searches?: ReadonlyMap<string, Search>;
-  /** Its weight among the workloads of many simulated runs. Default: 1. */
-  readonly share?: number;
+  /** Prepares the data before the first operation. A workload without it cannot use a running cluster, which may have old data. */
+  setup?(workloadParams: Plan['workloadParams']): Program<void>;
+  /** Runs one operation of the plan. */
+  operation(operation: PlanOperation, context: OperationContext): Program<OperationResult>;
+  readonly clients?: ClientHooks;
+  readonly limits?: Limits;
+  readonly final: FinalPhase;
+  readonly checkers: readonly WorkloadChecker[];
+  readonly goals: readonly WorkloadGoal[];
 }
 
-/** How clients behave while they run the operations. */
-export interface ClientConduct {
-  /** Milliseconds after which an operation counts as unanswered; default: 5000. */
-  readonly timeoutMs?: number | undefined;
-  /** A client goes on after an operation without an answer. Otherwise it ends there, like a crashed process. */
-  readonly outlivesTimeouts?: true;
-  /**
-   * Kinds of operations that end their client, also if they fail, as if its process was killed. A new client does the
-   * next operation of the plan.
-   */
-  readonly killsClient?: readonly string[];
-  /** Operation kinds that begin also while the client has no connection, because they only use services. */
-  readonly offlineKinds?: readonly string[];
-  /** In a burst, a client has so many operations under way at once. Default: 1. */
-  readonly pipeline?: number | undefined;
-  /** The services that answer `external` calls, by name. They are made anew for each run. */
+/** Functions that replace what a client does around each operation by default. */
+export interface ClientHooks {
+  /** Creates the services that respond to `external` calls, by name. Each run gets new services. */
   services?(): ReadonlyMap<string, Service>;
+  /** Runs before the operation. If the time is over first, the operation certainly had no effect. Default: waits for a connection. */
+  prepare?(operation: PlanOperation): Program<void>;
+  /** Returns true if the client now ends like a killed process, so that a new client runs the next operation. Default: `hasTimedOut`. */
+  endsAfter?(operation: PlanOperation, result: OperationResult): boolean;
+  /** Classifies the errors that the workload's own operations return. Stored histories are checked with it too. */
+  meaningOf?(error: string): ErrorMeaning | undefined;
+  /** In a combined workload, returns the name of the workload that a client's entry belongs to. */
+  partOf?(entry: HistoryEntry): string;
 }
 
-/** What happens before and after the operations. */
-export interface WorkloadPhases {
-  /** The workload needs an empty cluster, because existing data would look like a violation. */
-  readonly needsNewCluster?: boolean;
-  /** Milliseconds without clients before the final phase: for systems that agree only after a while. */
-  readonly quietMs?: number;
-  /**
-   * Before the final phase, these reads are repeated until all nodes give the same good answers, or make no progress for `withinMs`.
-   * Without reads, the final operations themselves are repeated while writes are missing.
-   */
-  readonly catchUp?: {
-    readonly reads: readonly PlanOperation[];
-    readonly withinMs: number;
-    /** The nodes need not agree. */
-    readonly isUntilAccepted?: true;
-  };
-  /** A node may refuse an operation of the final phase, as long as another node answers it. */
-  readonly mayRefuseFinal?: true;
+/**
+ * `idle`: the operation sent no request, for example to release a lock that the client does not hold.
+ * `gave-up`: the operation stopped waiting for the system, for example in the queue of a lock.
+ */
+export type ErrorMeaning = 'idle' | 'gave-up';
+
+export interface Limits {
+  /** Milliseconds after which an operation counts as unanswered. Default: 5000. */
+  readonly timeoutMs?: number | undefined;
+  /** The number of operations that a client runs at once in a burst. Default: 1. */
+  readonly pipeline?: number | undefined;
+  /** Present if each node has to respond, and each call has to end, while no fault is active. */
+  readonly progress?: ProgressLimits | undefined;
 }
 
-/** What the judge needs beside the checkers. */
-export interface WorkloadJudging {
-  /** Each kind of operation in the plan must succeed once, as if it were in `owedKinds`. */
-  readonly requiresPlannedKinds?: true;
-  /**
-   * Errors of operations that sent no request to the system, such as the release of a lock that is not held.
-   */
-  readonly idleErrors?: readonly string[];
-  /** Errors of operations that gave up waiting for the system. */
-  readonly timeoutErrors?: readonly string[];
-  /**
-   * Goals that at least one run of a batch should reach: for each name, a function that counts it in the
-   * history.
-   */
-  readonly sometimes?: Readonly<Record<string, (history: Evidence['history']) => number>>;
-  /** Messages of `sometimes` and `reachable` in the programs. A job in which one is never reached is not exercised. */
-  readonly mustReach?: readonly string[] | undefined;
-  /** Further goals, which depend on the plan. A run that misses a required one is not exercised. */
-  goals?(evidence: Evidence): readonly Goal[];
-  /**
-   * Mistakes in the workload itself that a history shows. If there are any, the run proves nothing and the checkers do
-   * not run.
-   */
-  mistakes?(history: Evidence['history']): readonly string[];
-  /** Present if each node has to answer, and each call has to end, while no fault is open. The default limit is at least 60 s. */
-  readonly progress?:
-    | {
-        readonly withinMs?: number | undefined;
-        /** The limit while an old leader is paused or cut off, and another node leads. Default: the same. */
-        readonly failoverMs?: number | 'never' | undefined;
-        /** Present if each call ends within this time, also on a connection that is silent for good. */
-        readonly callMs?: number | undefined;
-      }
-    | undefined;
-  /** In a combined workload: the name of the workload that a client's entry belongs to. */
-  readonly partOf?: (entry: Evidence['history'][number]) => string;
-  /** A checker reads `wholeOutput`, so the run keeps every line that the nodes print. */
-  readonly readsOutput?: boolean;
+interface ProgressLimits {
+  /** Default: at least 60 s. */
+  readonly withinMs?: number | undefined;
+  /** The limit while an old leader is paused or cut off, and another node leads. Default: `withinMs`. */
+  readonly failoverMs?: number | 'never' | undefined;
+  /** Present if each call ends within this time, even on a connection that stays silent. */
+  readonly callMs?: number | undefined;
 }
+
+/**
+ * The operations that run on each node after the last heal, usually reads. Only `every-node` requires a success on each node. In the
+ * other cases a node may refuse an operation, as long as another node responds to it.
+ */
+export type FinalPhase = SingleRound | TrialReads | RepeatedRounds;
+
+type FinalOperations = (workloadParams: Plan['workloadParams']) => readonly PlanOperation[];
+
+/** The operations run once. */
+interface SingleRound {
+  readonly kind: 'every-node' | 'some-node';
+  readonly operations: FinalOperations;
+  /** Milliseconds without clients before the operations, for systems whose nodes agree only after a while. */
+  readonly quietMs?: number | undefined;
+}
+
+/**
+ * The operations are reads. They are first tried outside the history, until the checkers accept their results or the system has made
+ * no progress for `withinMs`. With `until-agreed`, the results are checked only when all nodes return the same.
+ */
+export interface TrialReads {
+  readonly kind: 'until-agreed' | 'until-accepted';
+  readonly operations: FinalOperations;
+  readonly withinMs: number;
+}
+
+/**
+ * The operations may change the data, as `drain` does, so they cannot be tried. They are repeated as part of the history, until no
+ * write is missing or the system has made no progress for `withinMs`.
+ */
+interface RepeatedRounds {
+  readonly kind: 'repeated';
+  readonly operations: FinalOperations;
+  readonly quietMs: number;
+  readonly withinMs: number;
+}
+
+export interface WorkloadChecker extends Checker<Evidence> {
+  /** The checker reads `wholeOutput`, so the run keeps every line that the nodes print. */
+  readonly readsOutput?: true;
+  /** Finds mistakes in the workload that make the history unfit for this checker. Then no checker runs, and the run proves nothing. */
+  mistakesIn?(history: Evidence['history']): readonly string[];
+}
+
+/** What runs have to reach, so that a pass means something. */
+export type WorkloadGoal =
+  /** In every run, each of these kinds of operations succeeds at least once. */
+  | { readonly kind: 'success'; readonly operations: readonly string[] }
+  /** The same for each kind of operation in the plan. */
+  | { readonly kind: 'planned-success' }
+  /** Some run of a job reaches the `sometimes` or `reachable` with this message in the tested programs. */
+  | { readonly kind: 'assertion'; readonly message: string }
+  /** Some run of a job has a count above 0. */
+  | {
+      readonly kind: 'sometimes';
+      readonly name: string;
+      countIn(history: Evidence['history']): number;
+    }
+  /** Goals whose names depend on the run. Each says itself whether the run has to reach it. */
+  | { readonly kind: 'derived'; goalsIn(evidence: Evidence): readonly Goal[] };
 
 export interface WorkloadParams {
   readonly concurrency: number;
@@ -164,36 +169,19 @@ export interface OperationContext {
   readonly assertionFailed?: ((assertion: Assertion) => void) | undefined;
 }
 
-/** Carries out the behaviours of a model. The harness itself imports no model. */
-export interface Lockstep {
-  /** Returns why the model does not allow the behaviour of this plan, or undefined if it does. */
-  mistakeIn(plan: Plan): string | undefined;
-  /** Called before the world starts. The result yields each step that has ended, and undefined to let time pass. */
-  follow(plan: Plan, world: World): Iterator<ComparedStep | undefined, void>;
-  /** Yields shorter behaviours. It is resumed with the number of steps after which each one failed, if it did. */
-  shorten(failing: Behaviour): Generator<Behaviour, void, number | undefined>;
-}
-
 /** These operations change nothing, so they can be repeated, and their success is no acknowledgement. */
 export const isReading = (f: string): boolean => f === 'read' || f === 'get';
 
-/** The kinds of operations that must each succeed in a run of this plan. */
-export function requiredKinds(
-  { owedKinds, requiresPlannedKinds }: Workload,
-  plan: Plan,
-): readonly string[] {
-  if (requiresPlannedKinds !== true) return owedKinds;
-  return [...new Set([...owedKinds, ...plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f))])];
+/** The harness stopped waiting for an operation that had begun. */
+export function hasTimedOut({ type, error }: OperationResult): boolean {
+  return type === 'info' && error === 'timeout';
 }
 
-/** The other members of a workload that has `lockstep` or `searches`. */
-export const withoutClients: Omit<Workload, 'name' | 'title' | 'system'> = {
-  plan: () => ({ clients: [], workloadParams: {} }),
-  *setup() {},
-  operation() {
-    throw new Error('This workload has no operations.');
-  },
-  final: () => [],
-  owedKinds: [],
-  checkers: [],
-};
+/** The usual final phase: each operation has to succeed on each node. */
+export function onEveryNode(operations: FinalOperations, quietMs?: number): FinalPhase {
+  return { kind: 'every-node', operations, quietMs };
+}
+
+export function hasTrialReads(final: FinalPhase): final is TrialReads {
+  return final.kind === 'until-agreed' || final.kind === 'until-accepted';
+}

@@ -73,7 +73,7 @@ export interface Preparation {
 export interface WorldEvents {
   /** A node has reported a step of its protocol. */
   readonly protocol: TracedEvent;
-  /** The log of a node that reports no events shows a step of its protocol: see `System.loggedSteps`. */
+  /** The log of a node that reports no events shows a step of its protocol: see the observer `logs`. */
   readonly 'logged-step': { readonly node: number; readonly act: string };
   /** A simulated core has logged something. */
   readonly log: LogRecord;

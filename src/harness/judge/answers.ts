@@ -17,7 +17,7 @@ import type { Goal } from '../interfaces/result.ts';
 import { askedRolesOf } from '../interfaces/roles.ts';
 import { mayBeMisdescribed } from '../interfaces/system.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import { requiredKinds } from '../interfaces/workload.ts';
+import { requiredKinds } from '../interfaces/workload-goals.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
 import { recoveryPhase } from './recovery-phase.ts';
 import { errorsIn } from './workload-mistakes.ts';
@@ -25,10 +25,10 @@ import { errorsIn } from './workload-mistakes.ts';
 const hasAnswer = ({ completion }: Operation): boolean => isAnswered(completion);
 
 /** Operations of the plan that sent requests to the system. Programs that threw an error or were cancelled are left out. */
-function operationsAsked(evidence: Evidence, { idleErrors = [] }: Workload): readonly Operation[] {
+function operationsAsked(evidence: Evidence, { clients }: Workload): readonly Operation[] {
   const isAsked = ({ f, completion }: Operation): boolean =>
     !f.startsWith('final-') &&
-    !idleErrors.includes(completion?.error ?? '') &&
+    clients?.meaningOf?.(completion?.error ?? '') !== 'idle' &&
     ![PROGRAM_FAILED, CANCELLED].includes(unknownOutcomeOf(completion) ?? '');
   return factsOf(evidence).operations.filter(isAsked);
 }
@@ -73,10 +73,9 @@ export function answersGoal(workload: Workload, evidence: Evidence): Goal {
   const isMajorityEnough = !mayBeMisdescribed(workload.system);
   const mayBeSlow = mayRecoverSlowly(workload, evidence);
   const asked = undisturbedOperations(workload, evidence);
-  const { timeoutErrors = [] } = workload;
-  const answered = asked.filter(
-    ({ completion }) => isAnswered(completion) && !timeoutErrors.includes(completion?.error ?? ''),
-  ).length;
+  const hasGivenUp = ({ completion }: Operation): boolean =>
+    workload.clients?.meaningOf?.(completion?.error ?? '') === 'gave-up';
+  const answered = asked.filter((one) => hasAnswer(one) && !hasGivenUp(one)).length;
   const isReached = 2 * answered >= asked.length;
   const help =
     mayBeSlow && !isReached ? '; --nemesis-interval 30s leaves more time between faults' : '';

@@ -8,7 +8,8 @@ import { inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Goal } from '../interfaces/result.ts';
-import type { Workload } from '../interfaces/workload.ts';
+import type { Runnable } from '../interfaces/runnable.ts';
+import { goalsOfKind } from '../interfaces/workload-goals.ts';
 import { CLIENTS } from '../interfaces/world.ts';
 import { type Assertion, brokenClauses } from '../output/assertion-line.ts';
 
@@ -85,7 +86,8 @@ export const assertions: Checker<Evidence> = {
   },
 };
 
-export function assertionGoals({ mustReach = [] }: Workload, evidence: Evidence): Goal[] {
+export function assertionGoals(workload: Runnable, evidence: Evidence): Goal[] {
+  const mustReach = goalsOfKind(workload, 'assertion').map(({ message }) => message);
   const noted = factsOf(evidence).notes('assertion');
   const notes = [...noted.map(({ value }) => value), ...assertionsOfChecks(evidence)];
   const known = notes.filter(({ kind }) => kind === 'goal').map(({ message }) => message);

@@ -6,7 +6,7 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import { isInContainers } from '../interfaces/nodes.ts';
 import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
-import type { Workload } from '../interfaces/workload.ts';
+import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import { injects, mustWrite } from '../nemesis/faults.ts';
 
 export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
@@ -15,7 +15,7 @@ export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
 const OMITTED_MAX = 6;
 
 /** With another verdict a missed goal names the faults that met nothing, or they do not matter. */
-export function faultNotes(evidence: Evidence, workload: Workload): string[] {
+export function faultNotes(evidence: Evidence, workload: Runnable): string[] {
   const { plan, faults = [] } = evidence;
   const { omitted = [] } = plan;
   const more = omitted.length > OMITTED_MAX ? ' and more' : '';
@@ -32,7 +32,9 @@ export function faultNotes(evidence: Evidence, workload: Workload): string[] {
 }
 
 /** The faults that a default run has only with a further member of the system or the workload. */
-function neverTried({ plan, isSimulated }: Evidence, { system, progress }: Workload): string[] {
+function neverTried({ plan, isSimulated }: Evidence, workload: Runnable): string[] {
+  const { system } = workload;
+  const progress = asWorkload(workload)?.limits?.progress;
   const { nodes, linkProbe, roles } = system;
   const lacks = (primitive: Primitive): boolean =>
     !plan.faults.some(({ kind }) => injects(kind, primitive));

@@ -11,8 +11,9 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import { type FaultKind, hasCondition } from '../interfaces/fault-kind.ts';
 import { systemGoals } from '../interfaces/observer.ts';
 import { type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
+import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import { requiredKinds } from '../interfaces/workload.ts';
+import { derivedGoals, goalsOfKind, requiredKinds } from '../interfaces/workload-goals.ts';
 import { faultKindsOf, mustWrite } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -30,7 +31,7 @@ export const BOUND_FAULTS_GOAL = 'each fault that waits for an operation struck'
 export const operationGoal = (f: string): string => `operation ${f} succeeded`;
 
 export function goalsOf(
-  workload: Workload,
+  workload: Runnable,
   recording: Recording,
   evidence: Evidence,
 ): readonly Goal[] {
@@ -43,10 +44,12 @@ export function goalsOf(
     const detail = count === 0 ? errorsIn(own) : '';
     goals.push(detail === '' ? goal : { ...goal, detail });
   }
-  goals.push(...unansweredFinals(workload, evidence));
-  const answers = answersGoal(workload, evidence);
-  // Otherwise it would look like a goal that many runs must reach together.
-  if (answers.isOwed) goals.push(answers);
+  if (workload.kind === undefined) {
+    goals.push(...unansweredFinals(workload, evidence));
+    const answers = answersGoal(workload, evidence);
+    // Otherwise it would look like a goal that many runs must reach together.
+    if (answers.isOwed) goals.push(answers);
+  }
   goals.push(...faultGoals(workload, recording, evidence));
   goals.push(...boundFaults(plan, recording), ...workAtStake(plan, recording));
   if (plan.owesFailover === true) goals.push(...leaderChanged(evidence));
@@ -54,18 +57,18 @@ export function goalsOf(
     const { length: count } = factsOf(evidence).notes('old-leader');
     goals.push({ name: 'a request went to the old leader after a failover', isOwed: false, count });
   }
-  goals.push(...(workload.goals?.(evidence) ?? []), ...assertionGoals(workload, evidence));
+  goals.push(...derivedGoals(workload, evidence), ...assertionGoals(workload, evidence));
   for (const goal of systemGoals(workload.system)) {
     const count = goal.countIn(evidence);
     if (count !== undefined) goals.push({ name: goal.name, isOwed: false, count });
   }
-  for (const [name, countIn] of Object.entries(workload.sometimes ?? {})) {
+  for (const { name, countIn } of goalsOfKind(workload, 'sometimes')) {
     goals.push({ name, isOwed: false, count: countIn(recording.history) });
   }
   return goals;
 }
 
-function faultGoals(workload: Workload, { faults }: Recording, evidence: Evidence): Goal[] {
+function faultGoals(workload: Runnable, { faults }: Recording, evidence: Evidence): Goal[] {
   const { plan } = evidence;
   const kinds = faultKindsOf(workload.system);
   const counted = faults.filter(hasCounted).map(({ kind }) => kind);
@@ -104,7 +107,9 @@ interface Miss {
  * True if the miss makes the run `not-exercised`. That is the rule, unless a correct system may lack what the fault affects.
  * `judgeNamedFaults` also requires the faults that the user has named on the command line.
  */
-function mustCount(miss: Miss, { system, script }: Workload, plan: Plan): boolean {
+function mustCount(miss: Miss, workload: Runnable, plan: Plan): boolean {
+  const { system } = workload;
+  const script = asWorkload(workload)?.script;
   const { kind, wasIdle, isServiceUsed } = miss;
   if (kind === undefined) return true;
   const { family, service } = kind;
@@ -194,9 +199,9 @@ function leaderChanged(evidence: Evidence): readonly Goal[] {
 }
 
 /** Where nodes may refuse a final operation, at least one has to answer it. */
-function unansweredFinals(workload: Workload, { plan, history }: Evidence): readonly Goal[] {
-  if (workload.mayRefuseFinal !== true) return [];
-  return workload.final(plan.workloadParams).flatMap(({ id, f, key }) => {
+function unansweredFinals({ final }: Workload, { plan, history }: Evidence): readonly Goal[] {
+  if (final.kind === 'every-node') return [];
+  return final.operations(plan.workloadParams).flatMap(({ id, f, key }) => {
     const own = history.filter(({ op }) => op?.startsWith(`${id}@`));
     if (own.length === 0 || own.some(({ type }) => type === 'ok')) return [];
     const name = `a node answered the final ${f}${key === undefined ? '' : ` of ${key}`}`;
@@ -205,8 +210,9 @@ function unansweredFinals(workload: Workload, { plan, history }: Evidence): read
 }
 
 /** The goals that a portfolio of these workloads must reach at least once. */
-export function goalNames(workloads: Iterable<Workload>): readonly string[] {
+export function goalNames(workloads: Iterable<Runnable>): readonly string[] {
   const all = [...workloads];
   const ofSystems = all.flatMap(({ system }) => systemGoals(system).map(({ name }) => name));
-  return [...new Set([...ofSystems, ...all.flatMap((one) => Object.keys(one.sometimes ?? {}))])];
+  const ofWorkloads = all.flatMap((one) => goalsOfKind(one, 'sometimes').map(({ name }) => name));
+  return [...new Set([...ofSystems, ...ofWorkloads])];
 }

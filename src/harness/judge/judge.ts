@@ -22,6 +22,7 @@ import { isInContainers } from '../interfaces/nodes.ts';
 import { observerOf, systemCauses, systemCheckers } from '../interfaces/observer.ts';
 import type { FaultRecord, Goal, Verdict } from '../interfaces/result.ts';
 import { hasCounted } from '../interfaces/result.ts';
+import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import { mayBeMisdescribed } from '../interfaces/system.ts';
 import type { ServiceEnd } from '../interfaces/used-services.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -58,11 +59,16 @@ export interface Judgement {
 /** The input of the harness's own checkers. They run for every system. */
 interface Run {
   readonly plan: Plan;
-  readonly workload: Workload;
+  readonly workload: Runnable;
   readonly recording: Recording;
   readonly evidence: Evidence;
 }
-const answers: Checker<Run> = {
+
+interface ClientRun extends Run {
+  readonly workload: Workload;
+}
+
+const answers: Checker<ClientRun> = {
   name: 'answers',
   promise: 'after the heal every client gets answers again, to every kind of operation',
   layer: 'progress',
@@ -106,14 +112,15 @@ const lives: readonly Checker<Run>[] = [
 type CheckerInfo = Pick<Checker<never>, 'name' | 'promise' | 'needs'>;
 
 /** All checkers that runs of these workloads report, without duplicates, in the order of the reports. */
-export function checkersIn(workloads: Iterable<Workload>): readonly CheckerInfo[] {
+export function checkersIn(workloads: Iterable<Runnable>): readonly CheckerInfo[] {
   const all = [...workloads];
+  const withClients = all.flatMap((one) => asWorkload(one) ?? []);
   const systems = [...new Set(all.map(({ system }) => system))];
   const found = [
     ...systems.flatMap(systemCauses),
-    ...all.flatMap(({ checkers }) => checkers),
+    ...withClients.flatMap(({ checkers }) => checkers),
     answers,
-    ...(all.some(({ progress }) => progress) ? [nodeProgress] : []),
+    ...(withClients.some(({ limits }) => limits?.progress) ? [nodeProgress] : []),
     ...systems.flatMap(systemCheckers),
     ...lives,
   ];
@@ -125,7 +132,7 @@ export function checkersIn(workloads: Iterable<Workload>): readonly CheckerInfo[
 /** `now`: wall milliseconds for the cost of each checker, given by the shell. */
 export function judge(
   plan: Plan,
-  workload: Workload,
+  workload: Runnable,
   recorded: Recording,
   now: () => number,
 ): Judgement {
@@ -138,7 +145,10 @@ export function judge(
   if (failed !== undefined) return withoutService(plan, { ...recorded, faults }, failed);
   const starting = faults.find(({ isStillStarting }) => isStillStarting === true);
   if (starting !== undefined) return withLateService(plan, { ...recorded, faults }, starting);
-  const mistakes = workload.mistakes?.(recorded.history) ?? [];
+  const ownCheckers = asWorkload(workload)?.checkers ?? [];
+  const mistakes = [
+    ...new Set(ownCheckers.flatMap((checker) => checker.mistakesIn?.(recorded.history) ?? [])),
+  ];
   // If servers ended by themselves, this is usually why no operation succeeded.
   const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded, word).anomalies;
   const exits = exit === undefined ? [] : [exit.message];
@@ -189,7 +199,7 @@ export function judge(
     }
   };
   const about: Run = { plan, workload, recording, evidence };
-  const hasClients = (workload.lockstep ?? workload.searches) === undefined;
+  const ofClients = workload.kind === undefined ? { ...about, workload } : undefined;
   const isReached = recording.workloadNs[1] > 0;
   // Where the description of the system, the workload or the history is wrong, findings say nothing about the system.
   const isSound =
@@ -201,14 +211,17 @@ export function judge(
   if (isSound && isReached) {
     run(systemCauses(system), evidence);
     const before = checks.length;
-    run(workload.checkers, evidence);
+    run(ownCheckers, evidence);
     checks.push(...checks.splice(before).map((result) => unlessUnsettled(result, evidence)));
-    // A stuck node explains the missing answers, and its finding names the fault.
-    if (hasClients && factsOf(evidence).notes('stuck').length === 0) run([answers], about);
-    run([nodeProgress], about);
+    if (ofClients !== undefined) {
+      // A stuck node explains the missing answers, and its finding names the fault.
+      if (factsOf(evidence).notes('stuck').length === 0) run([answers], ofClients);
+      run([nodeProgress], ofClients);
+    }
     run(systemCheckers(system), evidence);
   }
-  if (isSound && plan.search === undefined) run(hasClients ? lives : [serversLived], about);
+  if (isSound && workload.kind !== 'search')
+    run(ofClients === undefined ? [serversLived] : lives, about);
   const goals = broken.length === 0 ? goalsOf(workload, recording, evidence) : [];
   const found = findings(recording, checks, goals, system.nodes.clock.kind === 'asked', word);
   const stall = stallReasons(recording, workload, found.get('not-exercised')?.[0]);
@@ -221,7 +234,11 @@ export function judge(
   if (verdict === 'violation') found.delete('not-exercised');
   const uncounted =
     verdict === 'pass'
-      ? [...faultNotes(evidence, workload), ...unservedNotes(about), ...unreachedAssertions(goals)]
+      ? [
+          ...faultNotes(evidence, workload),
+          ...(ofClients === undefined ? [] : unservedNotes(ofClients)),
+          ...unreachedAssertions(goals),
+        ]
       : [];
   const all = [
     ...found.values(),
@@ -288,7 +305,8 @@ function withLateService(plan: Plan, recording: Recording, { id, kind }: FaultRe
 }
 
 /** Returns the faults, each with the operations that were under way or invoked while it held. */
-function withOverlaps(recording: Recording, { partOf }: Workload): readonly FaultRecord[] {
+function withOverlaps(recording: Recording, workload: Runnable): readonly FaultRecord[] {
+  const partOf = asWorkload(workload)?.clients?.partOf;
   const { operations, timeline } = factsOf(recording);
   return recording.faults.map((record) => {
     const held = timeline.faults.find(({ id }) => id === record.id)?.held;

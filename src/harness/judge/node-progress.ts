@@ -15,7 +15,8 @@ import { factsOf, type Stuck } from '../facts/facts.ts';
 import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
-import { requiredKinds, type Workload } from '../interfaces/workload.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import { requiredKinds } from '../interfaces/workload-goals.ts';
 import { faultKindsOf, leavesAlive } from '../nemesis/faults.ts';
 import { errorsIn } from './workload-mistakes.ts';
 

@@ -3,7 +3,7 @@
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import { systemCauses, systemCheckers } from '../interfaces/observer.ts';
-import type { Workload } from '../interfaces/workload.ts';
+import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 
@@ -17,11 +17,13 @@ const stoodStill = (lagMs: number): string =>
 /** `missed`: the first thing that the run did not exercise. Calls time out in a stall, so that may be its cause. */
 export function stallReasons(
   { maxLagMs }: Recording,
-  { checkers, system }: Workload,
+  workload: Runnable,
   missed: string | undefined,
 ): { readonly unknown: readonly string[]; readonly notes: readonly string[] } {
   if (maxLagMs <= LAG_MARGIN_MS) return { unknown: [], notes: [] };
   const stall = stoodStill(maxLagMs);
+  const { system } = workload;
+  const checkers = asWorkload(workload)?.checkers ?? [];
   const all = [...systemCauses(system), ...checkers, ...systemCheckers(system)];
   if (!all.every((one) => one.toleratesStalls))
     return { unknown: [`${stall}: ${ADVICE}`], notes: [] };

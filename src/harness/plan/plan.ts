@@ -4,8 +4,8 @@
  */
 
 import * as z from 'zod';
-import { HEARTBEAT_KEY } from '../store/migrations/stored-keys.ts';
 import type { Behaviour, BehaviourStep } from './behaviour.ts';
+import { HEARTBEAT_KEY } from './stored-keys.ts';
 
 export const PLAN_VERSION = 1;
 

@@ -13,6 +13,7 @@ import {
   patienceMsOf,
   pauseAfterMs,
   readEverywhere,
+  trialReadsOf,
   violationsWith,
 } from './trial-reads.ts';
 
@@ -26,8 +27,8 @@ export function betweenPhases(
   run: RunContext,
   nodes: readonly number[],
 ): () => Task<Finding | undefined> {
-  const { world, recorder, workload } = run;
-  const { reads = [], withinMs = 0 } = workload.catchUp ?? {};
+  const { world, recorder } = run;
+  const { reads, withinMs } = trialReadsOf(run);
   let triesReads = reads.length > 0 && withinMs > 0;
   let lookedAt = 0;
   return function* () {

@@ -17,6 +17,7 @@ import {
   pauseAfterMs,
   readEverywhere,
   type Trial,
+  trialReadsOf,
   violationsWith,
 } from './trial-reads.ts';
 
@@ -73,7 +74,8 @@ class Patience {
  * between two phases has already waited in vain for a write, so the same wait would only delay the verdict.
  */
 export function* awaitCatchUp(run: RunContext, nodes: readonly number[], hasWaited: boolean): Task {
-  const { reads = [], withinMs: limitMs = 0, isUntilAccepted = false } = run.workload.catchUp ?? {};
+  const { reads, withinMs: limitMs } = trialReadsOf(run);
+  const isUntilAccepted = run.workload.final?.kind === 'until-accepted';
   if (reads.length === 0 || limitMs === 0) return;
   const withinMs = hasWaited ? Math.min(limitMs, CERTAIN_MS) : limitMs;
   const patience = new Patience(run, withinMs);
@@ -104,12 +106,14 @@ export function* awaitCatchUp(run: RunContext, nodes: readonly number[], hasWait
  * part of the history, while writes are missing that may only be late.
  */
 export function* runFinals(run: RunContext, runRound: () => Task<boolean>): Task {
-  const { plan, workload } = run;
-  const isRepeated =
-    workload.catchUp?.reads.length === 0 && workload.final?.(plan.workloadParams).length !== 0;
-  const patience = new Patience(run, workload.catchUp?.withinMs ?? 0);
+  const { final } = run.workload;
+  if (final?.kind !== 'repeated') {
+    yield* runRound();
+    return;
+  }
+  const patience = new Patience(run, final.withinMs);
   let lastSummary: string | undefined;
-  while ((yield* runRound()) && isRepeated) {
+  while (yield* runRound()) {
     const late = violationsWith(run, []).filter(mayBeLag);
     const summary = late.map((result) => result.summary).join();
     if (patience.isOver(late, summary !== lastSummary)) return;

@@ -13,7 +13,7 @@ import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcom
 import { endSession, usesLibrary } from '../interfaces/client-driver.ts';
 import { streamsOf } from '../interfaces/machines.ts';
 import type { SessionJournal } from '../interfaces/observer.ts';
-import type { OperationResult, Workload } from '../interfaces/workload.ts';
+import { hasTimedOut, type OperationResult, type Workload } from '../interfaces/workload.ts';
 import { CLIENTS, type World, type WorldClient } from '../interfaces/world.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
@@ -129,7 +129,7 @@ export class ClientRunner {
     for (let op = ops[this.#nextOp]; op !== undefined && !isOver(); op = ops[this.#nextOp]) {
       yield* sleep(world, this.#pauseBeforeMs(op));
       if (isOver()) return;
-      const depth = this.#options.pace?.isBurst() === true ? (workload.pipeline ?? 1) : 1;
+      const depth = this.#options.pace?.isBurst() === true ? (workload.limits?.pipeline ?? 1) : 1;
       const batch = ops.slice(this.#nextOp, this.#nextOp + depth);
       this.#nextOp += batch.length;
       // The pauses of the other operations are saved up, so that the plan lasts.
@@ -188,7 +188,9 @@ export class ClientRunner {
   }
 
   *#program(op: PlanOperation, progress: Progress): Program<OperationResult> {
-    if (this.#run.workload.offlineKinds?.includes(op.f) !== true) yield { call: 'connected' };
+    const prepare = this.#run.workload.clients?.prepare;
+    if (prepare === undefined) yield { call: 'connected' };
+    else yield* prepare(op);
     // The operation was given up at this very moment. The history says that it did not happen, so it must not
     // start now.
     if (progress.isDone) return { type: 'fail', error: 'NotConnected' };
@@ -237,8 +239,7 @@ export class ClientRunner {
     const endsClient =
       view.state === 'lost' ||
       this.#isSilentForLong() ||
-      (type === 'info' && error === 'timeout' && workload.outlivesTimeouts !== true) ||
-      workload.killsClient?.includes(op.f) === true;
+      (workload.clients?.endsAfter?.(op, ending) ?? hasTimedOut(ending));
     const completion = this.#record(op, invoke.process, {
       type,
       ...valueOf(facts.isVoid === true ? undefined : value),

@@ -31,10 +31,10 @@ export function* runFinalOperations(run: Run): Task<boolean> {
       firstProcess: recorder.newProcess(),
       sessionTimeoutMs: extremeTimeoutMs(run, node),
     });
-    for (const op of workload.final(plan.workloadParams)) {
+    for (const op of workload.final.operations(plan.workloadParams)) {
       const ending = yield* insist(run, runner, op, node, failures.length === 0);
       if (ending.type === 'ok') continue;
-      if (workload.mayRefuseFinal === true && isExcused(run, node, ending)) continue;
+      if (workload.final.kind !== 'every-node' && isExcused(run, node, ending)) continue;
       // An error that a program has thrown is no fault of the node. It was recorded as a problem already.
       if (ending.problem === undefined)
         failures.push({ op, node, error: ending.error ?? ending.type, time: world.nowNs() });

@@ -80,7 +80,7 @@ export function* awaitReplicas(run: Run): Task {
 }
 
 function catchUp(run: Run): Task {
-  const settles = run.workload.catchUp?.isUntilAccepted === true;
+  const settles = run.workload.final.kind === 'until-accepted';
   return run.waitFor(
     settles ? 'the system to settle' : 'the replicas to agree',
     awaitCatchUp(run, run.clientNodes, run.hasWaitedForWrite),

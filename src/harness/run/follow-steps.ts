@@ -9,7 +9,7 @@ export const STEP_POLL_MS = 5;
 
 /** `steps` comes from `Lockstep.follow`. Each step becomes an entry of the history. */
 export function* followSteps(
-  run: RunContext,
+  run: Omit<RunContext, 'workload'>,
   steps: Iterator<ComparedStep | undefined, void>,
 ): Task {
   try {

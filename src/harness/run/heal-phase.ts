@@ -3,7 +3,7 @@
 import { required } from '../../base/assert.ts';
 import { all, sleep, type Task } from '../../base/task.ts';
 import { mayBeMisdescribed } from '../interfaces/system.ts';
-import { requiredKinds } from '../interfaces/workload.ts';
+import { requiredKinds } from '../interfaces/workload-goals.ts';
 import { failureOf } from '../interfaces/world-error.ts';
 import type { Run } from './run.ts';
 import { requireServing } from './serving.ts';

@@ -48,7 +48,7 @@ export function* readInitialState(run: RunContext, nodes: readonly number[]): Ta
 
 /** One read of each key, among the final and the planned operations. */
 function distinctReads({ plan, workload }: RunContext): PlanOperation[] {
-  const finals = workload.final?.(plan.workloadParams) ?? [];
+  const finals = workload.final?.operations(plan.workloadParams) ?? [];
   const reads = new Map<string, PlanOperation>();
   for (const ops of [finals, ...plan.clients.map((client) => client.ops)]) {
     for (const { f, key, value } of ops) {

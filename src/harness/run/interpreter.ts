@@ -1,8 +1,9 @@
 /** Runs a plan in any world, and records what happens. */
 
+import { assert } from '../../base/assert.ts';
 import { perform, race, sleep, type Task } from '../../base/task.ts';
 import { type Fingerprint, streamsOf } from '../interfaces/machines.ts';
-import type { Lockstep, Workload } from '../interfaces/workload.ts';
+import type { Lockstep, Runnable } from '../interfaces/runnable.ts';
 import type { Remains, World } from '../interfaces/world.ts';
 import type { Fork } from '../plan/fork.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -18,7 +19,7 @@ import { followSteps } from './follow-steps.ts';
 import { healEverything, recover } from './heal-phase.ts';
 import { readInitialState } from './initial-state.ts';
 import { applyLoad } from './load-phase.ts';
-import { EarlyEnd, Run } from './run.ts';
+import { type AnyRun, EarlyEnd, Run } from './run.ts';
 import { type RunStatus, statusOf } from './run-status.ts';
 import { NotServing, requireServing } from './serving.ts';
 import { bootstrap, setUp, startNodes } from './start-phase.ts';
@@ -49,7 +50,7 @@ function* runPhases(run: Run): Task {
 }
 
 /** A run in which the nodes follow the steps of a model. */
-function* runLockstep(run: Run, lockstep: Lockstep): Task {
+function* runLockstep(run: AnyRun, lockstep: Lockstep): Task {
   const steps = lockstep.follow(run.plan, run.world);
   yield* startNodes(run);
   yield* run.waitFor('the steps of the model', followSteps(run, steps));
@@ -59,7 +60,7 @@ function* runLockstep(run: Run, lockstep: Lockstep): Task {
 }
 
 /** Records the stalls of the harness. It returns if the world is broken. */
-function* watchWorld(run: Run): Task {
+function* watchWorld(run: AnyRun): Task {
   for (;;) {
     run.takeLag();
     if (run.isBroken) return;
@@ -68,9 +69,9 @@ function* watchWorld(run: Run): Task {
 }
 
 /** However the phases end, the world is stopped, and the evidence so far is kept. */
-function* runAndStop(run: Run): Task<Remains> {
-  const { lockstep } = run.workload;
-  const phases = lockstep === undefined ? runPhases(run) : runLockstep(run, lockstep);
+function* runAndStop(run: AnyRun): Task<Remains> {
+  const { workload } = run;
+  const phases = workload.kind === 'lockstep' ? runLockstep(run, workload) : runPhases(run as Run);
   try {
     yield* race(run.aborted.wait(), watchWorld(run), phases);
   } catch (error) {
@@ -80,7 +81,7 @@ function* runAndStop(run: Run): Task<Remains> {
   return yield* run.world.stop();
 }
 
-function* fork(run: Run, { time, seed, endsFaults }: Fork): Task {
+function* fork(run: AnyRun, { time, seed, endsFaults }: Fork): Task {
   const { world, nemesis } = run;
   yield* sleep(world, time / 1e6);
   const streams = streamsOf(world);
@@ -101,10 +102,11 @@ interface Settings {
 export function interpret(
   plan: Plan,
   world: World,
-  workload: Workload,
+  workload: Runnable,
   done: (recording: Recording, fingerprint: Fingerprint) => void,
   { signal, forks = [], filesFolder }: Settings = {},
 ): () => RunStatus {
+  assert(workload.kind !== 'search', 'A search runs without a world.');
   const run = new Run(plan, world, workload, filesFolder);
   const interrupt = (): void => run.interrupt();
   for (const one of forks) run.spawn(fork(run, one));

@@ -12,7 +12,7 @@ import type { MakeServer } from '../interfaces/nodes.ts';
 import { systemMeasures } from '../interfaces/observer.ts';
 import { NO_GAPS } from '../interfaces/primitives.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../interfaces/result.ts';
-import type { Workload } from '../interfaces/workload.ts';
+import type { Runnable } from '../interfaces/runnable.ts';
 import type { Abilities, World, WorldName } from '../interfaces/world.ts';
 import { type Judgement, judge } from '../judge/judge.ts';
 import { drivenIn } from '../judge/lockstep.ts';
@@ -54,7 +54,7 @@ export interface RunOutcome {
 export function runPlan(
   plan: Plan,
   world: World,
-  workload: Workload,
+  workload: Runnable,
   settings: RunSettings,
   done: (outcome: RunOutcome) => void,
 ): () => RunStatus {
@@ -75,7 +75,7 @@ interface Ended {
 
 function outcomeOf(
   plan: Plan,
-  workload: Workload,
+  workload: Runnable,
   ended: Ended,
   settings: RunSettings,
   startedMs: number,
@@ -110,7 +110,7 @@ export interface SimulatedSettings extends RunSettings {
 /** Runs a plan in a simulated world, and judges it. */
 export function runSimulated(
   plan: Plan,
-  workload: Workload,
+  workload: Runnable,
   settings: SimulatedSettings,
 ): RunOutcome {
   const startedMs = settings.now();
@@ -120,7 +120,7 @@ export function runSimulated(
 /** Runs a plan without judging it and returns its trace hash, or null if the run does not end. */
 export function traceHashOf(
   plan: Plan,
-  workload: Workload,
+  workload: Runnable,
   settings: SimulatedSettings,
 ): string | null {
   const { fingerprint, failure } = simulate(plan, workload, settings);
@@ -129,7 +129,7 @@ export function traceHashOf(
 
 function simulate(
   plan: Plan,
-  workload: Workload,
+  workload: Runnable,
   {
     makeServer,
     maxEvents,
@@ -141,7 +141,7 @@ function simulate(
     signal,
   }: SimulatedSettings,
 ): Ended {
-  if (plan.search !== undefined) return search(new SearchRun(plan, workload), stepLimitMs);
+  if (workload.kind === 'search') return search(new SearchRun(plan, workload), stepLimitMs);
   const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
   const simulation =

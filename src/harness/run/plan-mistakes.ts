@@ -1,8 +1,12 @@
 /** Finds mistakes in an edited plan before any server starts. */
+
+import { assert } from '../../base/assert.ts';
 import { nearest } from '../../base/nearest.ts';
 import { prngStream } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
+import type { Runnable } from '../interfaces/runnable.ts';
 import type { Workload } from '../interfaces/workload.ts';
+import { requiredKinds } from '../interfaces/workload-goals.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import { HarnessError } from '../support/harness-error.ts';
@@ -13,11 +17,11 @@ export function planMistake(place: string, why: string, near?: string): HarnessE
 }
 
 /** Throws HarnessError for a step or an operation that cannot begin, an unknown fault, or a node that does not exist. */
-export function checkRunnable(plan: Plan, workload: Workload): void {
+export function checkRunnable(plan: Plan, workload: Runnable): void {
   const mistake =
-    workload.lockstep === undefined
-      ? plan.behaviour && `No model drives the workload ${workload.name}.`
-      : workload.lockstep.mistakeIn(plan);
+    workload.kind === 'lockstep'
+      ? workload.mistakeIn(plan)
+      : plan.behaviour && `No model drives the workload ${workload.name}.`;
   if (mistake !== undefined) throw planMistake('its behaviour', mistake);
   checkSearch(plan, workload);
   const checkNode = (place: string, node: number | undefined): void => {
@@ -27,6 +31,8 @@ export function checkRunnable(plan: Plan, workload: Workload): void {
   };
   for (const { id, node, ops } of plan.clients) {
     checkNode(`client ${id}`, node);
+    // The checks above have refused the clients of a lockstep run or a search.
+    assert(workload.kind === undefined, 'Only a workload has clients.');
     for (const operation of ops) checkOperation(operation, id, plan, workload);
   }
   const faultKinds = faultKindsOf(workload.system);
@@ -44,7 +50,9 @@ export function checkRunnable(plan: Plan, workload: Workload): void {
   }
 }
 
-function checkSearch({ search, clients, faults }: Plan, { name, searches }: Workload): void {
+function checkSearch({ search, clients, faults }: Plan, workload: Runnable): void {
+  const { name } = workload;
+  const searches = workload.kind === 'search' ? workload.searches : undefined;
   if ((search ?? searches) === undefined) return;
   const mistake = (why: string, near?: string): HarnessError =>
     planMistake('its search', why, near);
@@ -67,7 +75,8 @@ function checkOperation(
   workload: Workload,
 ): void {
   const { id, f } = operation;
-  const isKnown = workload.owedKinds.includes(f);
+  const knownKinds = requiredKinds(workload);
+  const isKnown = knownKinds.includes(f);
   // The program of a user may change state of its own before its first request.
   if (isKnown && plan.file !== undefined) return;
   try {
@@ -82,7 +91,7 @@ function checkOperation(
       throw planMistake(
         `operation ${id} of client ${client}`,
         messageOf(error),
-        isKnown ? undefined : nearest(f, workload.owedKinds),
+        isKnown ? undefined : nearest(f, knownKinds),
       );
   }
 }

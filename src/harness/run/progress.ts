@@ -72,7 +72,8 @@ export class Progress implements ProgressWatch {
     const { failoverProgressMs = 0, operationTimeoutMs } = plan.knobs;
     this.waitMs = Math.max(limitMs, failoverProgressMs) + MIN_CALLS * operationTimeoutMs + IDLE_MS;
     // A call of a module ends with its node, and no fault of a link touches it. A call with a limit ends anyway.
-    const mayDrop = system.nodes.kind !== 'module' && workload.progress?.callMs === undefined;
+    const mayDrop =
+      system.nodes.kind !== 'module' && workload.limits?.progress?.callMs === undefined;
     const kinds = mayDrop ? [...faultKindsOf(system).values()] : [];
     this.#dropping = new Set(kinds.filter(mayDropCalls).map(({ name }) => name));
   }

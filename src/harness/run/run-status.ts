@@ -2,7 +2,7 @@
 import { errorsIn } from '../judge/workload-mistakes.ts';
 import { quietMsOf } from './final-phase.ts';
 import { MIN_RECOVERY_MS } from './heal-phase.ts';
-import type { Run } from './run.ts';
+import type { AnyRun } from './run.ts';
 
 /** After this time without a success, the status has the errors of the operations. */
 const FAILING_MS = 3000;
@@ -22,7 +22,7 @@ export interface RunStatus {
   readonly leftMs: number;
 }
 
-export function statusOf(run: Run): RunStatus {
+export function statusOf(run: AnyRun): RunStatus {
   const { entries } = run.recorder;
   const { violation, open } = run.nemesis;
   const [startNs] = run.workloadNs;
@@ -45,13 +45,19 @@ function awaitedByNemesis({
   nemesis,
   workloadNs: [startNs, endNs],
   isHealing,
-}: Run): string | undefined {
+}: AnyRun): string | undefined {
   if (startNs === 0 || isHealing) return undefined;
   const isLate = nemesis.hasMore && nemesis.clock.nowNs() > endNs;
   return nemesis.clock.waitingFor ?? (isLate ? 'the remaining faults' : undefined);
 }
 
-function leftMsOf({ plan, world, nemesis, workloadNs: [startNs, endNs], isHealing }: Run): number {
+function leftMsOf({
+  plan,
+  world,
+  nemesis,
+  workloadNs: [startNs, endNs],
+  isHealing,
+}: AnyRun): number {
   const afterwardsMs = plan.final.settleMs + MIN_RECOVERY_MS + quietMsOf(plan);
   if (startNs === 0) return plan.knobs.timeLimitMs + afterwardsMs;
   if (isHealing) return Math.max(0, (endNs - world.nowNs()) / 1e6 + afterwardsMs);

@@ -12,6 +12,7 @@ import type { TimedEvent } from '../interfaces/evidence.ts';
 import { hasOutput } from '../interfaces/machines.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { observerOf, type SessionJournal } from '../interfaces/observer.ts';
+import { asWorkload, type Runnable, type Searches } from '../interfaces/runnable.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Remains, ServerExit, World } from '../interfaces/world.ts';
 import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
@@ -21,7 +22,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording/recording.ts';
 import { collectExits, collectOutput } from '../world/shared/listeners.ts';
 import { assertionNotes, type NoteAssertion } from './assertion-notes.ts';
-import type { ClientRunner, RunContext } from './client-runner.ts';
+import type { ClientRunner } from './client-runner.ts';
 import { Progress } from './progress.ts';
 
 /** A workload that fails on every operation must not hide the first reason among many. */
@@ -32,10 +33,13 @@ export class EarlyEnd extends Error {
   override readonly name = 'EarlyEnd';
 }
 
-export class Run implements RunContext {
+/** A run in a world, with or without clients. */
+export type AnyRun = Run<Exclude<Runnable, Searches>>;
+
+export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   readonly plan: Plan;
   readonly world: World;
-  readonly workload: Workload;
+  readonly workload: Driver;
   /** See `Preparation.filesFolder`. */
   readonly filesFolder: string | undefined;
   readonly word: NodeWord;
@@ -76,12 +80,17 @@ export class Run implements RunContext {
   #endNs: number | undefined;
   #sealed: Pick<Recording, 'files' | 'wires'> | undefined;
 
-  constructor(plan: Plan, world: World, workload: Workload, filesFolder?: string) {
+  constructor(plan: Plan, world: World, workload: Driver, filesFolder?: string) {
     const { system } = workload;
     const recorder = new HistoryRecorder(world, plan.clients.length);
     const { progressMs } = plan.knobs;
-    const watched = { plan, world, workload, recorder, nemesis: () => this.nemesis };
-    const progress = progressMs === undefined ? undefined : new Progress(watched, progressMs);
+    const withClients = asWorkload(workload);
+    const watched = { plan, world, recorder, nemesis: () => this.nemesis };
+    const progress =
+      progressMs === undefined || withClients === undefined
+        ? undefined
+        : new Progress({ ...watched, workload: withClients }, progressMs);
+    const readsOutput = withClients?.checkers.some((checker) => checker.readsOutput);
 
     this.plan = plan;
     this.world = world;
@@ -96,7 +105,7 @@ export class Run implements RunContext {
     this.progress = progress;
     this.nemesis = new Nemesis({ plan, world, recorder, system, progress, spawn: this.spawn });
     this.#output = hasOutput(world) ? collectOutput(world) : undefined;
-    this.#wholeOutput = workload.readsOutput === true ? this.#output?.keepWhole() : undefined;
+    this.#wholeOutput = readsOutput === true ? this.#output?.keepWhole() : undefined;
     this.#noteAssertion = assertionNotes(recorder, (text) => this.nemesis.decide(text));
     this.#listen();
   }

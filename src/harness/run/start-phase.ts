@@ -5,22 +5,23 @@ import { sleep, type Task } from '../../base/task.ts';
 import type { Program } from '../../program/program.ts';
 import { endSession, usesLibrary } from '../interfaces/client-driver.ts';
 import { askedRolesOf } from '../interfaces/roles.ts';
+import { asWorkload } from '../interfaces/runnable.ts';
 import { failureOf } from '../interfaces/world-error.ts';
 import { withinLimit } from '../nemesis/own-steps.ts';
 import { type Modes, SERVING_POLL_MS } from '../world/shared/ensemble.ts';
 import { runAndDrop } from './client-runner.ts';
-import { EarlyEnd, type Run } from './run.ts';
+import { type AnyRun, EarlyEnd, type Run } from './run.ts';
 
 const SETUP_ATTEMPTS = 5;
 const SETUP_RETRY_MS = 1000;
 
 /** Records a mistake of the test or the host, and returns the error that ends the run. */
-function cannotBegin(run: Run, problem: string): EarlyEnd {
+function cannotBegin(run: AnyRun, problem: string): EarlyEnd {
   run.problem(problem);
   return new EarlyEnd();
 }
 
-export function* startNodes(run: Run): Task {
+export function* startNodes(run: AnyRun): Task {
   const { world, workload, nemesis, word, filesFolder } = run;
   const { uses, nodes } = workload.system;
   run.note('phase', 'start');
@@ -28,7 +29,8 @@ export function* startNodes(run: Run): Task {
     const problem = `the world ${world.name} cannot start the services of \`uses\`: leave --connect out`;
     throw cannotBegin(run, problem);
   }
-  const preparation = { actions: nemesis.actions, externals: workload.services?.(), filesFolder };
+  const externals = asWorkload(workload)?.clients?.services?.();
+  const preparation = { actions: nemesis.actions, externals, filesFolder };
   const error = yield* run.waitFor(
     nodes.kind === 'compose' ? 'Compose to build and start its services' : `all ${word}s to serve`,
     failureOf(world.start(preparation)),
@@ -72,7 +74,7 @@ function* trySetup(run: Run, modes: Modes): Task<string | undefined> {
   const { plan, world, workload, journal } = run;
   function* program(): Program<void> {
     yield { call: 'connected' };
-    yield* workload.setup(plan.workloadParams);
+    yield* workload.setup?.(plan.workloadParams) ?? [];
     yield* endSession(workload.system);
   }
   const attempts = serversOfAttempts(run, modes);

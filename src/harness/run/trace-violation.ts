@@ -4,7 +4,7 @@
  */
 import { violationsIn } from '../../checker/findings.ts';
 import type { RunResult } from '../interfaces/result.ts';
-import type { Workload } from '../interfaces/workload.ts';
+import type { Runnable } from '../interfaces/runnable.ts';
 import { sceneOf } from '../judge/scene.ts';
 import { exampleOf, MENTIONS_MAX, mentionsOf, wordsOfMessage } from '../messages/mentions.ts';
 import {
@@ -28,7 +28,7 @@ const CLOSE = { beforeUs: 2_500_000, afterUs: 500_000, max: 20_000 };
 /** Returns the recording as it is if the run has no violation or no messages, or if the second run was another one. */
 export function withMessageTrace(
   { plan, result, recording }: RunOutcome,
-  workload: Workload,
+  workload: Runnable,
   settings: SimulatedSettings,
 ): Recording {
   if (result.verdict !== 'violation' || plan.search !== undefined) return recording;

@@ -7,6 +7,7 @@ import { FINAL_CLIENT_ID } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
+import { hasTrialReads } from '../interfaces/workload.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import { CLOSE_TIMEOUT_MS, ClientRunner, type RunContext } from './client-runner.ts';
 
@@ -30,6 +31,15 @@ export interface Trial {
   /** For each read, the endings of all nodes. */
   readonly endings: readonly (readonly Ending[])[];
   readonly entries: readonly HistoryEntry[];
+}
+
+/** The reads that may be tried, and the time without progress after which the wait for good results ends. */
+export function trialReadsOf({ plan, workload: { final } }: RunContext): {
+  readonly reads: readonly PlanOperation[];
+  readonly withinMs: number;
+} {
+  if (final === undefined || !hasTrialReads(final)) return { reads: [], withinMs: 0 };
+  return { reads: final.operations(plan.workloadParams), withinMs: final.withinMs };
 }
 
 export const pauseAfterMs = (waitedMs: number): number =>

@@ -1,6 +1,7 @@
 /** Runs the cases of a plan's search. The run is then stored, replayed, shrunk and reported like any other. */
 
 import { NO_GAPS, type Support } from '../interfaces/primitives.ts';
+import type { Searches } from '../interfaces/runnable.ts';
 import {
   type Case,
   ChoiceError,
@@ -10,7 +11,6 @@ import {
   type Subject,
   sampleCases,
 } from '../interfaces/search.ts';
-import type { Workload } from '../interfaces/workload.ts';
 import type { Plan, PlanSearch } from '../plan/plan.ts';
 import { TraceHash } from '../world/simulation/trace-hash.ts';
 
@@ -35,8 +35,8 @@ export class SearchRun {
   readonly #cases: Generator<Case>;
   readonly #hash = new TraceHash();
 
-  constructor({ search, seed }: Plan, { searches }: Workload) {
-    const named = search && searches?.get(search.name);
+  constructor({ search, seed }: Plan, { searches }: Searches) {
+    const named = search && searches.get(search.name);
     if (search === undefined || named === undefined)
       throw new Error(`No search is called ${search?.name}.`);
     const { subject, property, sample, isCode, isOnSite = false } = named;

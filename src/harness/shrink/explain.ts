@@ -4,7 +4,7 @@
  */
 
 import type { Certainty, Likelihood, RunResult } from '../interfaces/result.ts';
-import type { Lockstep } from '../interfaces/workload.ts';
+import type { Lockstep } from '../interfaces/runnable.ts';
 import type { Fork } from '../plan/fork.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planHash } from '../plan/plan-hash.ts';

@@ -13,7 +13,7 @@ import { property } from '../../base/properties.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FaultRecord, RunResult } from '../interfaces/result.ts';
-import type { Lockstep } from '../interfaces/workload.ts';
+import type { Lockstep } from '../interfaces/runnable.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
 import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanOperation } from '../plan/plan.ts';

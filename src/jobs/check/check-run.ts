@@ -3,7 +3,7 @@
 import { realpathSync } from 'node:fs';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import { withPlantedBugs } from '../../harness/judge/planted-bugs.ts';
 import { createDatedDirectory } from '../../harness/store/store.ts';
 import { writeRunReports } from '../../report/index.ts';
@@ -19,7 +19,7 @@ import { judgeAgain } from './judge-again.ts';
 /** The new result and its report go to `checks/<time>` in the directory of the run. */
 export function checkRun(
   run: StoredRun,
-  workload: Workload,
+  workload: Runnable,
   traits: Traits | undefined,
   budgetMs: number,
 ): { readonly result: RunResult; readonly summary: Summary } {

@@ -5,7 +5,9 @@ import type { Checker } from '../../checker/checker.ts';
 import { checkSafely } from '../../checker/compose.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../../harness/interfaces/evidence.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { Runnable } from '../../harness/interfaces/runnable.ts';
+import type { WorkloadGoal } from '../../harness/interfaces/workload.ts';
+import { mustSucceed, requiredKinds } from '../../harness/interfaces/workload-goals.ts';
 import { operationGoal } from '../../harness/judge/goals.ts';
 import { type Judgement, judge } from '../../harness/judge/judge.ts';
 import type { StoredRun } from '../stored/stored-run.ts';
@@ -18,7 +20,7 @@ import { TimeBudget } from './time-budget.ts';
  */
 export function judgeAgain(
   { plan, result, recording }: StoredRun,
-  workload: Workload,
+  workload: Runnable,
   budgetMs: number,
 ): Judgement {
   const mayLack = result.verdict === 'pass' && !isThisVersion(result.umpireVersion);
@@ -26,7 +28,7 @@ export function judgeAgain(
   const isRequired = (f: string): boolean =>
     !mayLack || planned.has(f) || result.goals.some(({ name }) => name === operationGoal(f));
   const unjudged = new Map<string, string>(
-    workload.owedKinds
+    requiredKinds(workload)
       .filter((kind) => !isRequired(kind))
       .map((kind) => [`operation ${kind}`, 'the plan has no such operation']),
   );
@@ -44,20 +46,25 @@ export function judgeAgain(
       return budget.limit(checker.name, check).filter(isJudged);
     },
   });
-  const { system } = workload;
-  const ofThatVersion: Workload = {
-    ...workload,
-    owedKinds: workload.owedKinds.filter(isRequired),
-    checkers: workload.checkers.map(limited),
-    system: {
-      ...system,
-      observers: system.observers.map(({ causes = [], checkers = [], ...observer }) => ({
-        ...observer,
-        causes: causes.map(limited),
-        checkers: checkers.map(limited),
-      })),
-    },
+  const system = {
+    ...workload.system,
+    observers: workload.system.observers.map(({ causes = [], checkers = [], ...observer }) => ({
+      ...observer,
+      causes: causes.map(limited),
+      checkers: checkers.map(limited),
+    })),
   };
+  const relaxed = (goal: WorkloadGoal): WorkloadGoal =>
+    goal.kind === 'success' ? mustSucceed(...goal.operations.filter(isRequired)) : goal;
+  const ofThatVersion: Runnable =
+    workload.kind === undefined
+      ? {
+          ...workload,
+          system,
+          checkers: workload.checkers.map(limited),
+          goals: workload.goals.map(relaxed),
+        }
+      : { ...workload, system };
   const judged = judge(plan, ofThatVersion, recording, Date.now);
   const lost = judged.verdict === 'pass' ? unjudgedFinding(result, [judged]) : undefined;
   if (lost !== undefined)

@@ -6,7 +6,7 @@
 import { sleep } from '../../base/task.ts';
 import { generatePlan } from '../../harness/generate/generator.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import type { World } from '../../harness/interfaces/world.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import type { Recording } from '../../harness/recording/recording.ts';
@@ -53,7 +53,7 @@ export interface SimulationRun {
 }
 
 export interface Engine {
-  readonly workloads: ReadonlyMap<string, Workload>;
+  readonly workloads: ReadonlyMap<string, Runnable>;
   readonly generatePlan: typeof generatePlan;
   readonly runPlan: typeof runPlan;
   readonly simulate: (task: SimulationTask, say?: Say) => SimulationRun;
@@ -66,9 +66,9 @@ export interface Engine {
  *   export const engine = makeEngine(workloads);
  *   serveCalls(engine);
  */
-export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
+export function makeEngine(workloads: ReadonlyMap<string, Runnable>): Engine {
   const settings = { now: () => Date.now(), commit: null };
-  const workloadOf = ({ workload }: Plan): Workload => {
+  const workloadOf = ({ workload }: Plan): Runnable => {
     const found = workloads.get(workload);
     if (found === undefined) throw new Error(`no workload is called ${workload}`);
     return found;
@@ -78,13 +78,15 @@ export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
     generatePlan,
     runPlan,
     simulate: (task, say = () => {}) => simulate(task, workloadOf(task.plan), settings, say),
-    shrink: (task, report) =>
-      shrinkAndExplain(
+    shrink(task, report) {
+      const workload = workloadOf(task.plan);
+      return shrinkAndExplain(
         task,
         (plan, more) => runSimulated(plan, workloadOf(plan), { ...settings, ...more }),
         report,
-        workloadOf(task.plan).lockstep,
-      ),
+        workload.kind === 'lockstep' ? workload : undefined,
+      );
+    },
   };
 }
 
@@ -98,7 +100,7 @@ function simulate(
     keep,
     debugging,
   }: SimulationTask,
-  workload: Workload,
+  workload: Runnable,
   shared: SimulatedSettings,
   say: Say,
 ): SimulationRun {

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { simulatedModulesOf } from '../../harness/interfaces/nodes.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
+import { derivedGoals } from '../../harness/interfaces/workload-goals.ts';
 import type { MessageRecorder } from '../../harness/messages/message-trace.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { traceHashOf } from '../../harness/run/one-run.ts';
@@ -63,9 +64,14 @@ export function programEngine(
         nodes: { ...system.nodes, simulate },
         client: { ...system.client, errorOf: (error) => own.system.client.errorOf(error) },
       },
-      setup: (params) => own.setup(params),
+      *setup(params) {
+        yield* own.setup?.(params) ?? [];
+      },
       operation: (operation, context) => own.operation(operation, context),
-      goals: (evidence) => own.goals?.(evidence) ?? [],
+      goals: [
+        ...outer.goals.filter(({ kind }) => kind !== 'derived'),
+        { kind: 'derived', goalsIn: (evidence) => derivedGoals(own, evidence) },
+      ],
       checkers: outer.checkers.map((checker, index) => ({
         ...checker,
         check: (evidence) => (own.checkers[index] ?? checker).check(evidence),

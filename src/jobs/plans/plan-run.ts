@@ -169,7 +169,7 @@ async function fitFaults(
   const isPromised = (kind: FaultKind): boolean => hasPhases && hasTag(kind, 'stops');
   const isSurvivable = (kind: FaultKind): boolean =>
     !hasCondition(kind, 'call-limit') ||
-    workload.progress?.callMs !== undefined ||
+    workload.limits?.progress?.callMs !== undefined ||
     named.has(kind.name);
   const wanted = known
     .filter((kind) => takesAll || !isUsualOnlyInSimulation(kind) || isPromised(kind))

@@ -81,7 +81,8 @@ export function isRunTwice({ seed, twicePerMille = 0 }: RunRequest, index: numbe
 
 /** The workloads in the order in which they take turns, each as often as its share says. */
 function turnsOf({ seed }: RunRequest, workloads: readonly Workload[]): readonly Workload[] {
-  const turns = workloads.flatMap((workload) => Array(workload.share ?? 1).fill(workload));
+  const shareOf = ({ name, system }: Workload): number => system.traits?.shares?.get(name) ?? 1;
+  const turns = workloads.flatMap((workload) => Array(shareOf(workload)).fill(workload));
   return workloads.length === 1 ? workloads : prngStream(seed, 'portfolio/turns').shuffle(turns);
 }
 

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { usualFaults } from '../../harness/generate/phase-table.ts';
+import { asWorkload } from '../../harness/interfaces/runnable.ts';
 import { planHash } from '../../harness/plan/plan-hash.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { RunContext } from '../engine/run-context.ts';
@@ -25,7 +26,7 @@ export async function codeVersion({ testbed }: Pick<RunContext, 'testbed'>): Pro
 
 /** The engine does not contain the code that makes plans. */
 function planNames({ workloads }: Engine): readonly string[] {
-  const [first, ...others] = workloads.values();
+  const [first, ...others] = [...workloads.values()].flatMap((one) => asWorkload(one) ?? []);
   if (first === undefined) return [];
   const ofSystem = [first, ...others.filter(({ system }) => system === first.system)];
   const request = {

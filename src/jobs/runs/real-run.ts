@@ -3,7 +3,7 @@
 import { counted } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { hasOutput } from '../../harness/interfaces/machines.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import type { RunStatus } from '../../harness/run/run-status.ts';
 import { selectMessages } from '../../harness/run/trace-violation.ts';
@@ -29,7 +29,7 @@ export async function runForReal(
   let timer: NodeJS.Timeout | undefined;
   try {
     const engine = await testbed.importEngine(plan.zoo ?? []);
-    const workload = engine.workloads.get(plan.workload) as Workload;
+    const workload = engine.workloads.get(plan.workload) as Runnable;
     const world = await testbed.makeWorld(name, plan, (line) => progress.line(line));
     if (debug !== undefined) {
       if (!hasOutput(world)) progress.line('these nodes have no timed logs: use --verbose');

@@ -3,6 +3,7 @@
 import { counted, formatCount } from '../../base/counted.ts';
 import { usualFaults } from '../../harness/generate/phase-table.ts';
 import type { Verdict } from '../../harness/interfaces/result.ts';
+import { asWorkload } from '../../harness/interfaces/runnable.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import { faultKindsOf } from '../../harness/nemesis/faults.ts';
 import { judgeNamedFaults } from '../../harness/nemesis/named-faults.ts';
@@ -125,7 +126,8 @@ export async function judgeSeries(
   const { workloads } = await testbed.importEngine([]);
   const system = workloads.get(request.workloads[0] as string)?.system.name;
   const ofSystem = [...workloads.values()].filter(
-    (workload) => workload.system.name === system && workload.partOf === undefined,
+    (workload) =>
+      workload.system.name === system && asWorkload(workload)?.clients?.partOf === undefined,
   );
   const isShard = request.shard !== undefined;
   // Runs with chosen faults, workloads or sizes need not reach the goals of the others.

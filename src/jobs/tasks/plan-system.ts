@@ -1,6 +1,6 @@
 /** The one way from a stored plan to its system. */
 
-import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { checkRunnable } from '../../harness/run/plan-mistakes.ts';
@@ -20,7 +20,7 @@ export interface FoundPlan {
 export interface PlanSystem {
   /** With the testbed of the plan's system. */
   readonly context: JobContext;
-  readonly workload: Workload;
+  readonly workload: Runnable;
   readonly world: WorldName;
 }
 
@@ -48,7 +48,7 @@ export async function prepareToRun(...args: Parameters<typeof systemOf>): Promis
 }
 
 /** Throws HarnessError if this version does not have the workload of a stored plan. */
-async function workloadOf(plan: Plan, testbed: Testbed): Promise<Workload> {
+async function workloadOf(plan: Plan, testbed: Testbed): Promise<Runnable> {
   const { workloads } = await testbed.importEngine([]);
   const workload = workloads.get(plan.workload);
   if (workload !== undefined) return workload;

@@ -234,7 +234,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
       if (name === 'process') return new ProcessWorld(options);
       if (name === 'namespace') return new NamespaceWorld(options);
       if (running !== undefined) {
-        if (found.needsNewCluster !== true) return new RunningWorld({ ...options, running });
+        if (found.setup !== undefined) return new RunningWorld({ ...options, running });
         throw new HarnessError(
           'no-setup',
           `The workload ${workload} in ${path} has no setup.`,

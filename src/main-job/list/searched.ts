@@ -3,8 +3,8 @@ import { counted } from '../../base/counted.ts';
 import { mergeVerdicts } from '../../checker/verdict.ts';
 import { usualFaults } from '../../harness/generate/phase-table.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Searches } from '../../harness/interfaces/runnable.ts';
 import type { Search } from '../../harness/interfaces/search.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
 import { isFailure } from '../../harness/judge/failure-groups.ts';
 import type { JobDetails } from '../../harness/judge/job-result.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
@@ -31,7 +31,7 @@ const NONE: Slice = { count: 0, planAt: () => undefined };
 function searchesOf({ nemesis, isFromModel }: JobRequest, { world, workloads }: Draw): Named[] {
   const hasAny =
     world === 'simulation' && !isFromModel && usualFaults.every((kind) => nemesis.includes(kind));
-  return hasAny ? [...((workloads.get('search') as Workload).searches ?? [])] : [];
+  return hasAny ? [...(workloads.get('search') as Searches).searches] : [];
 }
 
 /** After `listed`, the searches of `more` take turns. */

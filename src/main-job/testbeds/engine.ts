@@ -11,6 +11,7 @@ import { steady } from '../../../workloads/production/steady.ts';
 import { production } from '../../../workloads/production/workload.ts';
 import { tolerance } from '../../../workloads/tolerance/workload.ts';
 import { withOriginalPlaces } from '../../build/source-maps.ts';
+import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import type { World } from '../../harness/interfaces/world.ts';
 import { comparingChecker } from '../../harness/tolerance/pattern-fault.ts';
 import { NamespaceWorld } from '../../harness/world/namespace/namespace-world.ts';
@@ -37,7 +38,7 @@ const compared = { ...tolerance, checkers: [...tolerance.checkers, comparingChec
 
 export const engine: CommandEngine = {
   ...makeZooKeeperEngine(
-    new Map([
+    new Map<string, Runnable>([
       ...workloads,
       [lockstep.name, lockstep] as const,
       [search.name, search] as const,

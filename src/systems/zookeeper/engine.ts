@@ -1,7 +1,7 @@
 /** The engine for our own server. It also makes the worlds of real servers. */
 
+import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import type { System } from '../../harness/interfaces/system.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
 import type { World } from '../../harness/interfaces/world.ts';
 import type { ClusterSpec } from '../../harness/plan/plan.ts';
 import {
@@ -40,7 +40,7 @@ export interface ZooKeeperEngine extends Engine {
   readonly makeContainerWorld: (options: Options<ContainerWorldOptions>) => World;
 }
 
-export function makeZooKeeperEngine(workloads: ReadonlyMap<string, Workload>): ZooKeeperEngine {
+export function makeZooKeeperEngine(workloads: ReadonlyMap<string, Runnable>): ZooKeeperEngine {
   return {
     ...makeEngine(workloads),
     makeProcessWorld: (options, servers) =>

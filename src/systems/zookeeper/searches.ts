@@ -1,8 +1,8 @@
-/** The workload of plans that search: generated programs, the runtime, elections, the storage or the client. */
+/** The searches that plans can name: generated programs, the runtime, elections, the storage or the client. */
 
 import type { Property } from '../../base/properties.ts';
+import type { Searches } from '../../harness/interfaces/runnable.ts';
 import type { Search, Subject } from '../../harness/interfaces/search.ts';
-import { type Workload, withoutClients } from '../../harness/interfaces/workload.ts';
 import { searchChecker } from '../../harness/judge/search.ts';
 import { clientSearches } from './client-search/searches.ts';
 import { electionSearch } from './election-search/search.ts';
@@ -53,8 +53,8 @@ const onSite: readonly (readonly [string, Search, sample: number, runs: number])
   ),
 ];
 
-export const search: Workload = {
-  ...withoutClients,
+export const search: Searches = {
+  kind: 'search',
   name: 'search',
   title: 'Generated programs run, or one part runs alone and meets each fault at each step',
   system: {

@@ -12,6 +12,11 @@ import { protocolView } from './protocol-view.ts';
 export const traits: SystemTraits = {
   ...zookeeperNodes.traits,
   protocol: protocolView,
+  // The other workloads use a few kinds of requests each. Most bugs of servers show in `tree` first.
+  shares: new Map([
+    ['tree', 5],
+    ['protocol', 2],
+  ]),
   sessions: { format: (record) => formatRecord(record as JournalRecord), parse: parseJournal },
   upgrade: upgradeRecords,
   claims(results) {

@@ -12,7 +12,7 @@ import { transform } from 'sucrase';
 import { applyPatches, type SourcePatch } from '../../../src/build/bundle.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
 import { observersExcept } from '../../../src/harness/interfaces/observer.ts';
-import type { Workload } from '../../../src/harness/interfaces/workload.ts';
+import type { Runnable } from '../../../src/harness/interfaces/runnable.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type * as OneRun from '../../../src/harness/run/one-run.ts';
 import type { FailedRun } from '../../../src/harness/shrink/shrink.ts';
@@ -94,9 +94,12 @@ function engineIn(modules: ReadonlyMap<string, Module>): Engine & typeof OneRun 
 }
 
 /** The checkers take half of the time of a run. Those of the harness stay, and report a server that crashes. */
-function withoutCheckers({ system, ...workload }: Workload): Workload {
-  const observers = observersExcept(system, 'files', 'checks');
-  return { ...workload, checkers: [], system: { ...system, observers } };
+function withoutCheckers(workload: Runnable): Runnable {
+  const observers = observersExcept(workload.system, 'files', 'checks');
+  const system = { ...workload.system, observers };
+  return workload.kind === undefined
+    ? { ...workload, system, checkers: [] }
+    : { ...workload, system };
 }
 
 /** The returned function throws if a run takes longer than `limitMs`. */

@@ -14,7 +14,8 @@ import { ProgramClient } from '../../../src/harness/define/program-client.ts';
 import type { Evidence } from '../../../src/harness/interfaces/evidence.ts';
 import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';
 import type { System } from '../../../src/harness/interfaces/system.ts';
-import type { Workload } from '../../../src/harness/interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../../src/harness/interfaces/workload-goals.ts';
 import type { Service } from '../../../src/harness/interfaces/world.ts';
 import type { PlanClient } from '../../../src/harness/plan/plan.ts';
 import { type RegisterConfig, RegisterServer } from './core.ts';
@@ -168,9 +169,9 @@ export function registerWorkload(options: RegisterOptions): Workload {
       const reply = yield { call: 'external', target: 'register', value: line };
       return { type: 'ok', value: f === 'write' ? value : reply === 'null' ? null : reply };
     },
-    final: () => [{ id: 'final', f: 'read' }],
-    services: () => new Map([['register', request]]),
-    owedKinds: ['read', 'write'],
+    final: onEveryNode(() => [{ id: 'final', f: 'read' }]),
+    clients: { services: () => new Map([['register', request]]) },
+    goals: [mustSucceed('read', 'write')],
     checkers: [linearizability],
   };
 }

@@ -191,20 +191,23 @@ function importsOfEntryPoints(files: readonly SourceFile[]): string[] {
   );
 }
 
-const isMigration = (path: string): boolean => path.startsWith('src/harness/store/migrations/');
+/** These files have to spell the names that stored files use. */
+const namesStoredKeys = (path: string): boolean =>
+  path.startsWith('src/harness/store/migrations/') || path === 'src/harness/plan/stored-keys.ts';
 
 /** Finds the words also as parts of names, such as `leaderSid` and `TICK_TIME_MS`. */
 function zookeeperWords(files: readonly SourceFile[]): string[] {
   return files.flatMap(({ path, text }) => {
-    if (!/^src\/(base|checker|harness|jobs|report)\//.test(path) || isMigration(path)) return [];
+    if (!/^src\/(base|checker|harness|jobs|report)\//.test(path) || namesStoredKeys(path))
+      return [];
     const words = text.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
     const word = /zxid|learner|\bsids?\b|\btick time\b/i.exec(words)?.[0];
     return word === undefined ? [] : [`${path}: ${word}`];
   });
 }
 
-/** The members that an interface declares itself, and all with those that it inherits. */
-function membersOf(code: string, name: string): { own: string[]; all: string[] } {
+/** The members that an interface declares or inherits. */
+function membersOf(code: string, name: string): string[] {
   const found = new RegExp(`^(?:export )?interface ${name}\\b([^{]*)\\{$(.*?)^\\}`, 'ms').exec(
     code,
   );
@@ -212,7 +215,7 @@ function membersOf(code: string, name: string): { own: string[]; all: string[] }
   const [, heading, body] = found;
   const own = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+\??)[:(<]/gm), ([, one]) => one);
   const parents = heading.split(/\bextends\b/)[1]?.match(/\w+/g) ?? [];
-  return { own, all: [...own, ...parents.flatMap((parent) => membersOf(code, parent).all)] };
+  return [...own, ...parents.flatMap((parent) => membersOf(code, parent))];
 }
 
 function purityBreaches(files: readonly SourceFile[]): string[] {
@@ -284,7 +287,7 @@ describe('the house is tidy', () => {
 
   test('the harness, the jobs and the checkers know no system', () => {
     const problems = sources.flatMap(({ path, text }) => {
-      if (!/^src\/(harness|jobs|checker)\//.test(path) || isMigration(path)) return [];
+      if (!/^src\/(harness|jobs|checker)\//.test(path) || namesStoredKeys(path)) return [];
       const word = /zookeeper|znode/i.exec(text)?.[0];
       return word === undefined ? [] : [`${path}: ${word}`];
     });
@@ -299,18 +302,16 @@ describe('the house is tidy', () => {
     expect(importsOfEntryPoints(sources)).toEqual([]);
   });
 
-  // A new member needs two users. It belongs to an optional capability, unless every system needs it.
-  test.each([
-    ['System', 10, 54],
-    ['World', 12, 12],
-    ['Workload', 9, 33],
-    ['FaultKind', 12, 12],
-  ])('%s keeps %i members of its own, and %i with the inherited ones', (name, core, total) => {
-    const files = sources.filter(({ path }) => path.startsWith('src/harness/interfaces/'));
-    const { own, all } = membersOf(files.map(({ code }) => code).join('\n'), name);
-    expect(own).toHaveLength(core);
-    expect(all).toHaveLength(total);
-  });
+  // A new member needs two users. Prefer behaviour that the implementer supplies, or a case of a tagged union.
+  test.each(['System', 'World', 'Workload', 'FaultKind'])(
+    '%s has at most 12 members, with the inherited ones',
+    (name) => {
+      const files = sources.filter(({ path }) => path.startsWith('src/harness/interfaces/'));
+      const members = membersOf(files.map(({ code }) => code).join('\n'), name);
+      expect(members).toContain('name');
+      expect(members.length).toBeLessThanOrEqual(12);
+    },
+  );
 
   test('the pure zone reads no clock, no randomness, no world', () => {
     expect(purityBreaches(sources)).toEqual([]);

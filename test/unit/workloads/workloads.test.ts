@@ -17,6 +17,7 @@ import type {
   OperationResult,
   WorkloadParams,
 } from '../../../src/harness/interfaces/workload.ts';
+import { requiredKinds } from '../../../src/harness/interfaces/workload-goals.ts';
 import type { Service } from '../../../src/harness/interfaces/world.ts';
 import type { PlanOperation } from '../../../src/harness/plan/plan.ts';
 import { FakeEnsemble } from '../client/fake-ensemble.ts';
@@ -54,9 +55,10 @@ describe.each(simpleWorkloads)('the plan of $name', (workload) => {
       new Set(some.flatMap(({ ops }) => ops.map(({ f }) => f)));
     // Its clients are either providers or consumers.
     if (workload === discovery) {
-      expect([...kindsOf(clients)]).toEqual(expect.arrayContaining([...workload.owedKinds]));
+      expect([...kindsOf(clients)]).toEqual(expect.arrayContaining(requiredKinds(workload)));
     } else {
-      for (const client of clients) expect(kindsOf([client])).toEqual(new Set(workload.owedKinds));
+      for (const client of clients)
+        expect(kindsOf([client])).toEqual(new Set(requiredKinds(workload)));
     }
     const ids = clients.flatMap(({ ops }) => ops.map(({ id }) => id));
     expect(new Set(ids).size).toBe(ids.length);
@@ -72,7 +74,7 @@ describe.each(simpleWorkloads)('the plan of $name', (workload) => {
     const { clients, workloadParams } = workload.plan(
       params('run', workload === discovery ? 16_000 : 4000),
     );
-    const services = workload.services?.();
+    const services = workload.clients?.services?.();
     // A client that has ended its session goes on with another one, as in the harness.
     const clientOf = (session: number): number => session % 100;
     const served = [...(services ?? [])].map(([name, answer]): [string, Service] => {
@@ -103,11 +105,11 @@ describe.each(simpleWorkloads)('the plan of $name', (workload) => {
     };
     for (const { id, ops } of clients) work(id + 100, [...ops]);
     fake.settle();
-    for (const kind of workload.owedKinds) {
+    for (const kind of requiredKinds(workload)) {
       const good = results.filter(({ f, result }) => f === kind && result.type === 'ok');
       expect(good.length, kind).toBeGreaterThan(4);
     }
-    const final = workload.final(workloadParams);
+    const final = workload.final.operations(workloadParams);
     expect(final.length).toBeGreaterThan(0);
     for (const operation of final) {
       const result = fake.run(52, workload.operation(operation, contextOf(52)));
@@ -156,7 +158,7 @@ describe('register', () => {
     expect(new Set(values).size).toBe(values.length);
     expect(matching).toBeGreaterThan(100);
     expect(keys.size).toBe(workloadParams.keys);
-    expect(register.final(workloadParams).map(({ key }) => key)).toContain('/r/0');
+    expect(register.final.operations(workloadParams).map(({ key }) => key)).toContain('/r/0');
   });
 
   it('writes, and reads behind a write of its own session', () => {
@@ -234,7 +236,7 @@ describe('counter', () => {
 
 describe('lock', () => {
   function prepared(): FakeEnsemble {
-    const services = lock.services?.();
+    const services = lock.clients?.services?.();
     const fake = new FakeEnsemble(services === undefined ? {} : { services });
     fake.run(0, lock.setup({}));
     return fake;
@@ -304,21 +306,23 @@ describe('lock', () => {
   });
 
   it('has a store that compares tokens as numbers and starts anew with each run', () => {
-    const store = lock.services?.().get('fenced-store');
+    const store = lock.clients?.services?.().get('fenced-store');
     const put = (token: string): unknown => store?.({ token, value: 'x' }, 0, []);
     expect(put('0x9')).toEqual({ accepted: true, highest: '0x9' });
     expect(put('0x10')).toEqual({ accepted: true, highest: '0x10' });
     expect(put('0x9')).toEqual({ accepted: false, highest: '0x10' });
     expect(put('0x10')).toEqual({ accepted: true, highest: '0x10' });
-    expect(lock.services?.().get('fenced-store')?.({ token: '0x1' }, 0, [])).toMatchObject({
-      accepted: true,
-    });
+    expect(lock.clients?.services?.().get('fenced-store')?.({ token: '0x1' }, 0, [])).toMatchObject(
+      {
+        accepted: true,
+      },
+    );
   });
 });
 
 describe('read-write-lock', () => {
   it('has a store that compares loads with stores only', () => {
-    const store = readWriteLock.services?.().get('fenced-store');
+    const store = readWriteLock.clients?.services?.().get('fenced-store');
     const ask = (use: string, token: string): unknown => store?.({ use, token, value: 'x' }, 0, []);
     expect(ask('load', '0x9')).toEqual({ accepted: true, highest: '0x9' });
     expect(ask('load', '0x7')).toEqual({ accepted: true, highest: '0x7' });

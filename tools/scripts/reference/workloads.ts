@@ -1,5 +1,6 @@
 /** The reference of the built-in workloads and of their checkers. */
 
+import { requiredKinds } from '../../../src/harness/interfaces/workload-goals.ts';
 import { checkersIn } from '../../../src/harness/judge/judge.ts';
 import { describeRequests } from '../../../src/systems/maelstrom/protocol/requests.ts';
 import { definitions } from '../../../src/systems/maelstrom/workloads/index.ts';
@@ -16,11 +17,11 @@ export function workloadsPage(): string {
     'Choose one with `umpire run --workload NAME`.',
     table(
       [...head, 'its own checkers'],
-      [...workloads.values(), mixed].map(({ name, title, owedKinds, checkers }) => [
-        code(name),
-        title,
-        list(owedKinds),
-        list(checkers.map((checker) => checker.name)),
+      [...workloads.values(), mixed].map((workload) => [
+        code(workload.name),
+        workload.title,
+        list(requiredKinds(workload)),
+        list(workload.checkers.map((checker) => checker.name)),
       ]),
     ),
     '### Checkers',

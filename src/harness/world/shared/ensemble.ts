@@ -1,3 +1,5 @@
+/** Looks at the whole cluster from outside: which nodes serve, and in which mode. */
+
 import type { NodeWord } from '../../../base/node-word.ts';
 import { all, sleep, type Task } from '../../../base/task.ts';
 import type { GroupModes } from '../../interfaces/primitives.ts';

@@ -6,7 +6,12 @@ import { checkStats } from '../../../checker/jepsen/stats.ts';
 import type { Program } from '../../../client/core/program.ts';
 import type { Evidence } from '../../../harness/interfaces/evidence.ts';
 import type { System } from '../../../harness/interfaces/system.ts';
-import type { OperationContext, Workload } from '../../../harness/interfaces/workload.ts';
+import {
+  type OperationContext,
+  onEveryNode,
+  type Workload,
+} from '../../../harness/interfaces/workload.ts';
+import { mustSucceed } from '../../../harness/interfaces/workload-goals.ts';
 import type { PlanClient, PlanOperation } from '../../../harness/plan/plan.ts';
 import { successShare } from '../checks/success-share.ts';
 import { RpcError } from '../node/errors.ts';
@@ -91,9 +96,11 @@ export function workloadOf(definition: Definition, params: TestParams, system: S
         return { type: 'ok', value: refusals[error.code] };
       }
     },
-    ...(final === undefined ? {} : { quietMs: params.quietMs }),
-    final: () => (final?.(params) ?? []).map((draft) => ({ id: 'final', ...draft })),
-    owedKinds: owed,
+    final: onEveryNode(
+      () => (final?.(params) ?? []).map((draft) => ({ id: 'final', ...draft })),
+      final === undefined ? undefined : params.quietMs,
+    ),
+    goals: [mustSucceed(...owed)],
     checkers: [
       ...[...definition.checkers(params), everyKind].map((one) => ({
         ...one,

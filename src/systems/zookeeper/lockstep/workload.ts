@@ -1,10 +1,10 @@
-/** The workload of plans that are behaviours of a model. It has no clients: the model says when a write comes. */
+/** Runs plans that are behaviours of a model. They have no clients: the model says when a write comes. */
 
 import { shrinkBehaviour } from '../../../../spec/kernel/behaviour.ts';
 import { startOf } from '../../../../spec/schedule/grain.ts';
 import { specOf, stepsOf } from '../../../../spec/schedule/scopes.ts';
 import { messageOf } from '../../../base/thrown.ts';
-import { type Workload, withoutClients } from '../../../harness/interfaces/workload.ts';
+import type { Lockstep } from '../../../harness/interfaces/runnable.ts';
 import { lockstepChecker } from '../../../harness/judge/lockstep.ts';
 import type { Behaviour } from '../../../harness/plan/behaviour.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
@@ -22,8 +22,8 @@ const optionalPaxos: typeof paxos = {
   check: (evidence) => paxos.check(evidence).filter(({ verdict }) => verdict !== 'not-exercised'),
 };
 
-export const lockstep: Workload = {
-  ...withoutClients,
+export const lockstep: Lockstep = {
+  kind: 'lockstep',
   name: 'lockstep',
   title: 'The servers take the steps of a model, one by one',
   system: {
@@ -38,14 +38,12 @@ export const lockstep: Workload = {
       { kind: 'checks', causes: [lockstepChecker, optionalPaxos] },
     ],
   },
-  lockstep: {
-    mistakeIn,
-    follow(plan, world) {
-      const ensemble = new Ensemble(plan, world, (sid) => !isApache(serversOf(plan), sid));
-      return follow(stepsOf(plan.behaviour as Behaviour), ensemble);
-    },
-    shorten,
+  mistakeIn,
+  follow(plan, world) {
+    const ensemble = new Ensemble(plan, world, (sid) => !isApache(serversOf(plan), sid));
+    return follow(stepsOf(plan.behaviour as Behaviour), ensemble);
   },
+  shorten,
 };
 
 function mistakeIn({ behaviour, cluster, clients, faults }: Plan): string | undefined {

@@ -2,8 +2,8 @@
 
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { generatePlan } from '../../../harness/generate/generator.ts';
+import type { Runnable } from '../../../harness/interfaces/runnable.ts';
 import type { Scenario } from '../../../harness/interfaces/scenario.ts';
-import type { Workload } from '../../../harness/interfaces/workload.ts';
 import type { WorldName } from '../../../harness/interfaces/world.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
@@ -23,7 +23,7 @@ export interface JobRequest extends RunRequest {
 /** The input for drawing plans of the job. */
 export interface Draw extends Pick<RunRequest, 'seed' | 'zoo'> {
   readonly world: WorldName;
-  readonly workloads: ReadonlyMap<string, Workload>;
+  readonly workloads: ReadonlyMap<string, Runnable>;
 }
 
 /** A scenario that gives one run of the job. */
@@ -83,7 +83,7 @@ export function planOf(
   draw: Draw,
   { nemesis = [], concurrency = 1, timeLimitMs = 0 }: Partial<JobRequest> = {},
 ): Plan {
-  const workload = draw.workloads.get(scenario.workloads[0]) as Workload;
+  const workload = draw.workloads.get(scenario.workloads[0]) as Runnable;
   const size = { nodes: scenario.nodes[0], concurrency, timeLimitMs };
   return generatePlan(
     { ...draw, ...size, seed: seedOf(draw, scenario.id), workload, nemesis },

@@ -106,13 +106,16 @@ function judged(check, operations) {
   const history = operations
     .flatMap(([f, value, answer = value]) => [entry('invoke', f, value), entry('ok', f, answer)])
     .map((one, index) => ({ ...one, index, time: index }));
-  const { checkers, mistakes } = defineWorkload(system, {
+  const { checkers } = defineWorkload(system, {
     name: 'a',
     draw: () => ({ f: 'read' }),
     operations: {},
     check,
   });
-  return [...mistakes(history), ...checkers[0].check({ history }).map(({ verdict }) => verdict)];
+  return [
+    ...checkers[0].mistakesIn(history),
+    ...checkers[0].check({ history }).map(({ verdict }) => verdict),
+  ];
 }
 
 const read = (list) => ['txn', [['r', 'x', null]], [['r', 'x', list]]];

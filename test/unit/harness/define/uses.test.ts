@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
 import { zookeeper } from '../../../../src/api/services.ts';
 import { generatePlan } from '../../../../src/harness/generate/generator.ts';
+import { systemCauses } from '../../../../src/harness/interfaces/observer.ts';
 
 const plain = { name: 'app', ports: { http: 1 }, program: () => ({ command: [] }), open: () => 0 };
 const role = async () => 'leader' as const;
@@ -22,7 +23,7 @@ test('only a system with services is checked for two leaders by default', () => 
   const uses = { zk: zookeeper() };
   const choices = [{}, { singleLeader: true }, { uses }, { uses, singleLeader: false }];
   const counts = choices.map(
-    (more) => defineSystem<number, 'http'>({ ...plain, role, ...more }).causes.length,
+    (more) => systemCauses(defineSystem({ ...plain, role, ...more })).length,
   );
   expect(counts).toEqual([0, 1, 1, 0]);
 });

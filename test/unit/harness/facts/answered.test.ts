@@ -39,7 +39,10 @@ test('an entry without a mark is an answer only if it is ok', () => {
 });
 
 test('neither a failed connection nor an operation without a request ends an outage', () => {
-  const idle = answerMarks(failed('NotHeld').value, { system: zookeeper, idleErrors: ['NotHeld'] });
+  const idle = answerMarks(failed('NotHeld').value, {
+    system: zookeeper,
+    clients: { meaningOf: () => 'idle' },
+  });
   const operations = [
     [0, 100, { type: 'ok' }],
     [150, 300, { type: 'info' }],

@@ -3,7 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../../src/checker/history.ts';
 import { answerMarks } from '../../../../src/harness/history/outcome.ts';
-import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
+import { onEveryNode, type Workload } from '../../../../src/harness/interfaces/workload.ts';
+import { mustSucceed } from '../../../../src/harness/interfaces/workload-goals.ts';
 import { answersGoal, checkAnswers } from '../../../../src/harness/judge/answers.ts';
 import { goalsOf } from '../../../../src/harness/judge/goals.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
@@ -12,6 +13,7 @@ import type { JournalRecord } from '../../../../src/systems/zookeeper/contract/j
 import type { Evidence } from '../../../../src/systems/zookeeper/facts/evidence.ts';
 import { createsWithLostAnswer } from '../../../../src/systems/zookeeper/facts/lost-answers.ts';
 import { zookeeper } from '../../../../src/systems/zookeeper/system.ts';
+import { meanings } from '../../../../workloads/shared/operations.ts';
 
 type Line = readonly [
   ms: number,
@@ -40,9 +42,9 @@ const kill = (node: number) => ({ action: 'kill', node });
 const plan = { cluster: { nodes: 3 }, clients: [{}], faults: [] } as unknown as Plan;
 const workload = {
   system: zookeeper,
-  owedKinds: ['write'],
-  idleErrors: ['NotHeld'],
-  timeoutErrors: ['LockTimeout'],
+  goals: [mustSucceed('write')],
+  clients: { meaningOf: meanings({ NotHeld: 'idle', LockTimeout: 'gave-up' }) },
+  final: onEveryNode(() => []),
 } as unknown as Workload;
 const recordingOf = (lines: readonly Line[], sessions: readonly JournalRecord[] = []): Recording =>
   ({ plan, history: historyOf(lines), sessions, events: new Map() }) as unknown as Recording;
@@ -70,7 +72,7 @@ describe('half of the operations must be answered', () => {
 
   test('is no goal of a run that asked nothing', () => {
     const goalsFor = (lines: readonly Line[]): readonly string[] => {
-      const quiet = { ...workload, owedKinds: [], system: { ...zookeeper, observers: [] } };
+      const quiet = { ...workload, goals: [], system: { ...zookeeper, observers: [] } };
       const recording = { ...recordingOf(lines), faults: [] };
       return goalsOf(quiet, recording, recording).map(({ name }) => name);
     };

@@ -1,5 +1,6 @@
 /** Operations that a correct system may leave unanswered after the heal. */
 import { expect, test } from 'vitest';
+import { mustSucceed } from '../../../../src/harness/interfaces/workload-goals.ts';
 import { checkAnswers } from '../../../../src/harness/judge/answers.ts';
 
 const system = {
@@ -27,7 +28,7 @@ function resultOf(outages, ...operations) {
     .sort((one, other) => one.time - other.time)
     .map((entry, index) => Object.assign(entry, { index }));
   const events = new Map([[1, outages.map((seconds) => ({ time: seconds * 1e9 }))]]);
-  return checkAnswers({ system, owedKinds: ['write'] }, { history, events }, 1000)[0];
+  return checkAnswers({ system, goals: [mustSucceed('write')] }, { history, events }, 1000)[0];
 }
 const verdictOf = (...given) => resultOf(...given)?.verdict;
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { onEveryNode } from '../../../../src/harness/interfaces/workload.ts';
 import { judgeAgain } from '../../../../src/jobs/check/judge-again.ts';
 
 const recording = {
@@ -16,7 +17,8 @@ const judgedAfter = (checks, budgetMs, ...checkers) =>
   judgeAgain(
     { plan, recording, result: { verdict: 'violation', checks } },
     {
-      owedKinds: [],
+      goals: [],
+      final: onEveryNode(() => []),
       checkers,
       system: {
         nodes: { kind: 'cores', clock: { kind: 'traced' } },
