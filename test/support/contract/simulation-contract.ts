@@ -1,11 +1,9 @@
 /** The simulator's parts as a contract world; time passes only while a test waits. */
 import { RandomStreams } from '../../../src/base/prng.ts';
 import { SimulatedDisk } from '../../../src/harness/world/simulation/disk.ts';
-import { EventQueue } from '../../../src/harness/world/simulation/event-queue.ts';
-import type { Stage } from '../../../src/harness/world/simulation/host.ts';
-import { type Machine, Network } from '../../../src/harness/world/simulation/network.ts';
+import type { Machine } from '../../../src/harness/world/simulation/network.ts';
 import { ServerHost } from '../../../src/harness/world/simulation/server-host.ts';
-import { TraceHash } from '../../../src/harness/world/simulation/trace-hash.ts';
+import { Stage } from '../../../src/harness/world/simulation/stage.ts';
 import { type ContractHost, type ContractWorld, POKE, ScriptedCore } from './contract-world.ts';
 
 const MAX_EVENTS = 1_000_000;
@@ -78,16 +76,9 @@ class SimulatedHost implements ContractHost {
 }
 
 export async function openSimulationWorld(seed: string): Promise<ContractWorld> {
-  const queue = new EventQueue();
-  const streams = new RandomStreams(seed);
-  const network = new Network({ queue, streams, latencyUs: [50, 2000], splitPerMille: 300 });
-  const stage: Stage = {
-    queue,
-    network,
-    hash: new TraceHash(),
-    streams,
-    epochMs: 1_767_225_600_000,
-  };
+  const knobs = { networkLatencyMs: [0.05, 2], splitPerMille: 300 } as const;
+  const stage = new Stage(new RandomStreams(seed), { knobs });
+  const { queue } = stage;
   const hosts = new Map<string, SimulatedHost>();
   let nextPort = 4000;
   const drive = (isDone: () => boolean): boolean => {

@@ -1,15 +1,12 @@
-/** One run of simulated programs: their clock and network, and the loop that drives them. Pure cores can share the stage. */
+/** The stage of simulated Node.js programs. While it is driven, it replaces the parts of Node.js that they use, and watches for endless loops. */
 
 import { performance } from 'node:perf_hooks';
-import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { isInspected } from '../../support/inspector.ts';
 import { endsWithin, STEP_LIMIT_MS } from '../shared/watchdog.ts';
-import { EventQueue } from '../simulation/event-queue.ts';
-import { Network, type WatchSegment } from '../simulation/network.ts';
-import { EPOCH_MS, MAX_EVENTS, rangeUs } from '../simulation/simulation-world.ts';
-import { TraceHash } from '../simulation/trace-hash.ts';
+import type { WatchSegment } from '../simulation/network.ts';
+import { Stage } from '../simulation/stage.ts';
 import type { Audit } from './audit.ts';
 import {
   type Aliases,
@@ -60,12 +57,7 @@ function withPlace(what: string): string {
   return place === undefined ? what : `${what}, at ${place}`;
 }
 
-export class Site implements Surroundings {
-  readonly streams: RandomStreams;
-  readonly epochMs = EPOCH_MS;
-  readonly queue = new EventQueue();
-  readonly hash = new TraceHash();
-  readonly network: Network;
+export class Site extends Stage implements Surroundings {
   readonly aliases: Aliases;
   readonly hosts = new Map<string, string>();
   readonly sources = new Map<string, string>();
@@ -74,7 +66,6 @@ export class Site implements Surroundings {
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;
-  onTurn: Surroundings['onTurn'];
   /** The first thing that a program did not get, and may have needed. */
   lack: string | undefined;
   /** The watchdog has ended the run while this process hardly ran. That says nothing about the simulated code. */
@@ -83,25 +74,15 @@ export class Site implements Surroundings {
   /** Several processes may meet one refusal. It is listed for the first. */
   readonly #refusals = new Map<string, string>();
   #failure: string | undefined;
-  #events = 0;
   #processorMsAtSlice = 0;
 
   constructor(options: SiteOptions) {
-    const { seed, knobs, aliases = new Map(), audit } = options;
+    super(new RandomStreams(options.seed), options);
+    const { aliases = new Map(), audit } = options;
     this.#options = options;
     this.#failure = audit?.failure;
-    this.streams = new RandomStreams(seed);
     this.aliases = aliases;
     this.odd = options.odd;
-    const { networkLatencyMs, splitPerMille } = knobs;
-    this.network = new Network({
-      queue: this.queue,
-      streams: this.streams,
-      latencyUs: rangeUs(networkLatencyMs),
-      splitPerMille,
-      windowBytes: options.windowBytes,
-      watch: options.watch,
-    });
   }
 
   fail(what: string, next: string): void {
@@ -130,7 +111,7 @@ export class Site implements Surroundings {
   }
 
   /** Runs until `isDone`, or returns why it cannot. It must not be called in a promise reaction, and only once. */
-  drive(isDone: () => boolean): string | undefined {
+  override drive(isDone: () => boolean): string | undefined {
     checkInternals();
     const { audit, callbackLimitMs = STEP_LIMIT_MS, patch } = this.#options;
     const isOver = (): boolean => this.#failure !== undefined || isDone();
@@ -165,20 +146,12 @@ export class Site implements Surroundings {
 
   #slice(isOver: () => boolean): void {
     const endMs = performance.now() + SLICE_MS;
-    while (!isOver() && performance.now() < endMs) {
-      const action = this.queue.take();
-      if (action === undefined) {
-        this.fail(
-          `nothing is left to happen ${this.#when()}`,
-          'Look for a promise that is never settled.',
-        );
-      } else if (++this.#events > MAX_EVENTS) {
-        this.fail(
-          `the run took more than ${formatCount(MAX_EVENTS)} events, ${this.#when()}`,
-          'Look for a loop of setImmediate, or shorten the run.',
-        );
-      } else action();
-    }
+    const problem = super.drive(() => isOver() || performance.now() >= endMs);
+    if (problem === undefined) return;
+    const advice = this.hasTooManyEvents
+      ? 'Look for a loop of setImmediate, or shorten the run.'
+      : 'Look for a promise that is never settled.';
+    this.fail(problem, advice);
   }
 
   #failAsEndless(culprit: Guest | undefined): void {
@@ -186,14 +159,10 @@ export class Site implements Surroundings {
     const usedMs = Math.round(processorMs() - this.#processorMsAtSlice);
     if (this.#failure === undefined) this.isStarved = usedMs < STARVED_SHARE * callbackLimitMs;
     this.fail(
-      `${culprit?.options.name ?? 'the simulation'} did not return to its event loop for ${callbackLimitMs} ms of real time, ${this.#when()}`,
+      `${culprit?.options.name ?? 'the simulation'} did not return to its event loop for ${callbackLimitMs} ms of real time, ${this.when()}`,
       this.isStarved
         ? `It had only ${usedMs} ms of processor time: run again on a less busy machine, or look for a call that blocks.`
         : 'Look for an endless loop, also of promises or ticks.',
     );
-  }
-
-  #when(): string {
-    return `at ${Math.floor(this.queue.nowUs / 1000)} ms of simulated time`;
   }
 }

@@ -1,8 +1,8 @@
 /** Breaks the connections of nodes on a simulated network. */
 import { BreaksByNode, type Side } from '../../interfaces/breaks.ts';
 import type { Steps } from '../../interfaces/primitives.ts';
-import type { Stage } from './host.ts';
 import type { Machine } from './network.ts';
+import type { Stage } from './stage.ts';
 
 /** `sideOf` returns undefined for a machine that is neither a node nor a client. */
 export function breakSteps(

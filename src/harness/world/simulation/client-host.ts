@@ -15,8 +15,9 @@ import type { System } from '../../interfaces/system.ts';
 import type { ClientSpec, Service } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import type { PausableClient } from '../shared/client-faults.ts';
-import { CoreHost, type Stage } from './host.ts';
+import { CoreHost } from './host.ts';
 import type { Machine } from './network.ts';
+import type { Stage } from './stage.ts';
 
 export interface ClientHostOptions {
   readonly stage: Stage;

@@ -8,22 +8,11 @@
  * become overdue, and are delivered in order when it goes on.
  */
 import type { ConnectionEffect, ConnectionId, Core, TimerEffect } from '../../../base/core.ts';
-import type { Prng, RandomStreams } from '../../../base/prng.ts';
+import type { Prng } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
-import type { EventQueue, Scheduled } from './event-queue.ts';
-import type { Machine, Network, Socket, SocketOwner } from './network.ts';
-import type { TraceHash } from './trace-hash.ts';
-
-export interface Stage {
-  readonly queue: EventQueue;
-  readonly network: Network;
-  readonly hash: TraceHash;
-  readonly streams: RandomStreams;
-  /** Wall milliseconds at simulated time 0. */
-  readonly epochMs: number;
-  /** Called before code runs on a machine. A core passes its function. */
-  onTurn?: ((machine: Machine, step?: unknown) => void) | undefined;
-}
+import type { Scheduled } from './event-queue.ts';
+import type { Machine, Socket, SocketOwner } from './network.ts';
+import type { Stage } from './stage.ts';
 
 /** A system may add `stepped` to its core, to look at the effects of each step before they are carried out. */
 type WatchedCore<Event, Effect> = Core<Event, Effect> & {

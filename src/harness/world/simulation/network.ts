@@ -71,7 +71,9 @@ export interface NetworkOptions {
   readonly splitPerMille: number;
   readonly windowBytes?: number | undefined;
   /** Called for each connection. The tap that it returns receives the bytes that both ends send. */
-  readonly tap?: (dialler: string, acceptor: string, port: number) => ConnectionTap | undefined;
+  readonly tap?:
+    | ((dialler: string, acceptor: string, port: number) => ConnectionTap | undefined)
+    | undefined;
   readonly watch?: WatchSegment | undefined;
 }
 

@@ -17,8 +17,9 @@ import type {
 } from '../../../base/server-core.ts';
 import type { LogRecord } from '../../output/log-record.ts';
 import type { SimulatedDisk } from './disk.ts';
-import { CoreHost, type Stage, type Waiting } from './host.ts';
+import { CoreHost, type Waiting } from './host.ts';
 import type { Machine, Socket } from './network.ts';
+import type { Stage } from './stage.ts';
 
 export interface ServerClock {
   /** Uptime of the machine at simulated time 0, on its monotonic clock. */

@@ -5,9 +5,9 @@ import type { Narration } from '../../messages/narrator.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { askWord } from './dialogue.ts';
 import { SimulatedDisk } from './disk.ts';
-import type { Stage } from './host.ts';
 import type { Machine } from './network.ts';
 import { ServerHost } from './server-host.ts';
+import type { Stage } from './stage.ts';
 
 /** Above the ids of nodes and clients, which label random streams and enter the trace hash. */
 const FIRST_ID = 2_000_000;

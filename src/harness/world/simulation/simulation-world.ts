@@ -5,7 +5,6 @@
  */
 
 import { required } from '../../../base/assert.ts';
-import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { sleep, type Task } from '../../../base/task.ts';
@@ -39,14 +38,12 @@ import { ClientHost } from './client-host.ts';
 import { askWord } from './dialogue.ts';
 import { SimulatedDisk } from './disk.ts';
 import { DiskTrouble } from './disk-trouble.ts';
-import { EventQueue } from './event-queue.ts';
 import { Gate } from './gate.ts';
-import type { Stage } from './host.ts';
-import { type Machine, Network, type WatchSegment } from './network.ts';
+import type { Machine, WatchSegment } from './network.ts';
 import { type ServerClock, ServerHost } from './server-host.ts';
 import { simulatedOperator } from './simulated-operator.ts';
 import { SocketTracer } from './socket-tracer.ts';
-import { TraceHash } from './trace-hash.ts';
+import { rangeUs, Stage } from './stage.ts';
 
 export interface SimulationOptions {
   readonly plan: Plan;
@@ -95,7 +92,6 @@ interface SeenEvent {
 }
 
 const DATA_DIR = '/data';
-export const MAX_EVENTS = 30_000_000;
 const MAX_LOG_LINES = 200;
 const WORD_TIMEOUT_MS = 1000;
 const LINK_PROBE_MS = 500;
@@ -108,8 +104,6 @@ const CHANGE_RETRY_MS = 200;
 /** Together they take a third of a second. */
 const NETWORK_PACKETS = 33;
 const NETWORK_PACKET_EVERY_US = 10_000;
-/** 2026-01-01T00:00:00Z: wall clocks of simulated machines begin here. */
-export const EPOCH_MS = 1_767_225_600_000;
 
 export class SimulationWorld extends BaseWorld implements DrivenWorld {
   readonly name = 'simulation';
@@ -122,7 +116,6 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
   readonly #logRecords: LogRecord[] = [];
   readonly #addresses: readonly NodeAddress[];
   readonly #clientPort: number;
-  readonly #maxEvents: number;
   readonly #stage: Stage;
   readonly #nodes = new Map<number, Node>();
   /** Where probes come from; no fault reaches its links. */
@@ -139,11 +132,10 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
   #nextHostId = 1000;
   #isStopped = false;
   #failure: string | undefined;
-  #eventCount = 0;
 
   constructor(options: SimulationOptions) {
     super();
-    const { plan, system, maxEvents = MAX_EVENTS } = options;
+    const { plan, system, maxEvents } = options;
     const { nodes: cores, roles } = system;
     if (cores.kind !== 'cores' || roles?.kind !== 'text') {
       throw new HarnessError(
@@ -159,10 +151,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
     this.#makeServer = options.makeServer ?? cores.makeServer;
     this.#clientPort = required(Object.values(system.ports)[0], 'the port for clients');
     this.#addresses = addressesOf(system, plan.cluster.nodes);
-    this.#maxEvents = maxEvents;
     const streams = new RandomStreams(plan.trunkSeed ?? plan.seed);
-    const queue = new EventQueue();
-    const { networkLatencyMs, splitPerMille, windowBytes } = plan.knobs.simulation;
     const { isTapped = false, watch } = options;
     const decodeWire = observerOf(system, 'wires')?.decode;
     if ((isTapped || watch !== undefined) && decodeWire !== undefined) {
@@ -170,16 +159,13 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       this.#tap = new WireTap(links, () => this.nowNs(), decodeWire, watch?.message);
     }
     this.#tracer = options.recorder && new SocketTracer(options.recorder, system);
-    const network = new Network({
-      queue,
-      streams,
-      latencyUs: rangeUs(networkLatencyMs),
-      splitPerMille,
-      windowBytes,
+    this.#stage = new Stage(streams, {
+      knobs: plan.knobs.simulation,
+      windowBytes: plan.knobs.simulation.windowBytes,
+      maxEvents,
       tap: (...ends) => this.#tapped(...ends),
       watch: this.#tracer?.watch ?? watch?.segment,
     });
-    this.#stage = { queue, network, hash: new TraceHash(), streams, epochMs: EPOCH_MS };
     this.#observer = this.#addMachine('observer', '10.0.255.1');
     for (let id = 1; id <= plan.cluster.nodes; id++) {
       this.#addNode(id);
@@ -190,7 +176,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       streams,
       operator: simulatedOperator({
         addresses: this.#addresses,
-        network,
+        network: this.#stage.network,
         from: this.#observer,
         nodeOf: (id) => this.#node(id),
       }),
@@ -255,32 +241,10 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
     });
   }
 
-  /** Queue entries taken so far. */
-  get eventCount(): number {
-    return this.#eventCount;
-  }
-
-  /**
-   * Lets simulated time pass until `isDone`, or until exactly `untilUs` (microseconds) if that is given. Returns the
-   * reason if the run cannot continue. The harness uses the same queue, so that nothing happens between its decisions.
-   * Steps of any size give the same run.
-   */
+  /** See `Stage.drive`. A client core that throws ends the run too. */
   drive(isDone: () => boolean, untilUs = Infinity): string | undefined {
-    const { queue } = this.#stage;
-    while (!isDone()) {
-      if (this.#failure !== undefined) return this.#failure;
-      const action = queue.take(untilUs);
-      if (action === undefined) {
-        if (untilUs !== Infinity) break;
-        return 'nothing is left to happen, and the run has not ended';
-      }
-      if (++this.#eventCount > this.#maxEvents) {
-        const atMs = Math.floor(queue.nowUs / 1000);
-        return `the run took more than ${formatCount(this.#maxEvents)} events, at ${atMs} ms of simulated time`;
-      }
-      action();
-    }
-    return this.#failure;
+    const isOver = (): boolean => isDone() || this.#failure !== undefined;
+    return this.#stage.drive(isOver, untilUs) ?? this.#failure;
   }
 
   #onTurn(listener: (node: number, step?: unknown) => void): void {
@@ -290,11 +254,11 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
   }
 
   nowNs(): number {
-    return this.#stage.queue.nowUs * 1000;
+    return this.#stage.nowNs();
   }
 
   schedule(delayMs: number, action: () => void): { cancel(): void } {
-    return this.#stage.queue.after(Math.round(delayMs * 1000), action);
+    return this.#stage.schedule(delayMs, action);
   }
 
   *start({ actions = [], externals = new Map() }: Preparation = {}): Task {
@@ -514,7 +478,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
               undo: ({ node }, done) => this.#changeMembers(members, node, true, done),
               probe: ({ node }, done) => this.#probeMember(members, node, done),
             },
-      ...this.#clientFaults.steps(() => EPOCH_MS + Math.floor(queue.nowUs / 1000)),
+      ...this.#clientFaults.steps(() => this.#stage.epochMs + Math.floor(queue.nowUs / 1000)),
       disconnect: {
         apply: atOnce((injection) => this.#disconnect(injection)),
         undo: atOnce(({ client }) => this.#connect(client)),
@@ -636,7 +600,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       }
       done({
         probe: 'clock',
-        wallOffsetMs: last.wallMs - (EPOCH_MS + last.trueMs),
+        wallOffsetMs: last.wallMs - (this.#stage.epochMs + last.trueMs),
         monotonicDriftMs: last.now - first.now - (last.trueMs - first.trueMs),
       });
     });
@@ -780,11 +744,6 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       finish();
     });
   }
-}
-
-export function rangeUs([lowMs, highMs]: readonly [number, number]): readonly [number, number] {
-  const low = Math.max(20, Math.round(lowMs * 1000));
-  return [low, Math.max(low, Math.round(highMs * 1000))];
 }
 
 function addressOf(id: number): string {

@@ -1,12 +1,10 @@
 /** Nodes as pure cores in simulated time. The plan alone decides what happens, and the trace hash proves it. */
 
-import { formatCount } from '../../../base/counted.ts';
 import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { HandlerMachines } from '../../../harness/interfaces/machines.ts';
 import type { DrivenWorld, ServerFiles } from '../../../harness/interfaces/world.ts';
-import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
-import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
+import { Stage } from '../../../harness/world/simulation/stage.ts';
 import type { Message } from '../node/message.ts';
 import { Node, type NodeDefinition } from '../node/node.ts';
 import { readMessage } from '../node/read-message.ts';
@@ -31,16 +29,14 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
   readonly machines: HandlerMachines = {
     kind: 'handlers',
     streams: this.streams,
-    drive: (isDone) => this.#drive(isDone),
+    drive: (isDone) => this.#stage.drive(isDone),
     fingerprint: () => ({ traceHash: this.traceHash() }),
     onTurn: (listener) => {
       this.#onTurn = listener;
     },
   };
   readonly #options: SimulatedNodesOptions;
-  readonly #queue = new EventQueue();
-  readonly #hash = new TraceHash();
-  #events = 0;
+  readonly #stage = new Stage(this.streams, { maxEvents: MAX_EVENTS });
   #onTurn: ((node: number) => void) | undefined;
 
   constructor(options: SimulatedNodesOptions) {
@@ -48,27 +44,16 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
     this.#options = options;
   }
 
-  #drive(isDone: () => boolean): string | undefined {
-    while (!isDone()) {
-      const action = this.#queue.take();
-      if (action === undefined) return 'nothing is left to happen, and the run has not ended';
-      if (++this.#events > MAX_EVENTS)
-        return `the run took more than ${formatCount(MAX_EVENTS)} events`;
-      action();
-    }
-    return undefined;
-  }
-
   nowNs(): number {
-    return this.#queue.nowUs * 1000;
+    return this.#stage.nowNs();
   }
 
   schedule(delayMs: number, action: () => void): { cancel(): void } {
-    return this.#queue.after(Math.round(delayMs * 1000), action);
+    return this.#stage.schedule(delayMs, action);
   }
 
   protected traceHash(): string {
-    return this.#hash.hex();
+    return this.#stage.hash.hex();
   }
 
   protected override makeNode(node: number, name: string, reports: NodeReports): NodeHost {
@@ -92,12 +77,12 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
   }
 
   #note(message: Message): void {
-    this.#hash.number(this.#queue.nowUs);
-    this.#hash.value(message);
+    this.#stage.hash.number(this.#stage.queue.nowUs);
+    this.#stage.hash.value(message);
   }
 
   protected override cancelAll(): void {
-    this.#queue.clear();
+    this.#stage.queue.clear();
   }
 
   protected override release(): void {}

@@ -1,6 +1,7 @@
 /** The simulated world of a behaviour: server cores to which nothing happens unless the harness orders it. */
 import { startOf } from '../../../../spec/schedule/grain.ts';
 import { specOf } from '../../../../spec/schedule/scopes.ts';
+import { RandomStreams } from '../../../base/prng.ts';
 import { sleep, type Task } from '../../../base/task.ts';
 import type { HeldMachines } from '../../../harness/interfaces/machines.ts';
 import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
@@ -9,8 +10,8 @@ import type { DrivenWorld, Remains } from '../../../harness/interfaces/world.ts'
 import type { Behaviour } from '../../../harness/plan/behaviour.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import { BaseWorld } from '../../../harness/world/shared/base-world.ts';
-import { EventQueue, type Scheduled } from '../../../harness/world/simulation/event-queue.ts';
-import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
+import type { Scheduled } from '../../../harness/world/simulation/event-queue.ts';
+import { Stage } from '../../../harness/world/simulation/stage.ts';
 import { simulatedConfig } from '../nodes/cluster.ts';
 import { zookeeperNodes } from '../nodes/nodes.ts';
 import { HeldCore, type MakeCore } from './held-core.ts';
@@ -29,17 +30,17 @@ export class CoreWorld extends BaseWorld implements DrivenWorld {
       takeDials: (node) => this.coreOf(node).dials.splice(0),
       connect: (node, port) => this.coreOf(node).connect(port),
     },
-    drive: (isDone) => this.#drive(isDone),
-    fingerprint: () => ({ traceHash: this.#hash.hex() }),
+    drive: (isDone) => this.#stage.drive(isDone),
+    fingerprint: () => ({ traceHash: this.#stage.hash.hex() }),
   };
   readonly connect = withoutClients;
   protected readonly probeMode = withoutClients;
   readonly #cores: readonly HeldCore[];
-  readonly #queue = new EventQueue();
-  readonly #hash = new TraceHash();
+  readonly #stage: Stage;
 
   constructor(plan: Plan, makeCore: MakeCore) {
     super();
+    this.#stage = new Stage(new RandomStreams(plan.seed));
     const behaviour = plan.behaviour as Behaviour;
     const disks = Object.values(startOf(specOf(behaviour)).servers);
     const all = disks.map((_, index): NodeAddress => {
@@ -53,7 +54,7 @@ export class CoreWorld extends BaseWorld implements DrivenWorld {
         files: startFiles(disk),
         holdsDisk: behaviour.holdsDisks === true,
         makeCore,
-        hash: this.#hash,
+        hash: this.#stage.hash,
         onEvent: (event) => this.emit('protocol', event),
         onExit: (code, reason, isCrash) =>
           this.emit('exit', { node: config.sid, time: this.nowNs(), code, reason, isCrash }),
@@ -85,20 +86,11 @@ export class CoreWorld extends BaseWorld implements DrivenWorld {
   }
 
   nowNs(): number {
-    return 1000 * this.#queue.nowUs;
+    return this.#stage.nowNs();
   }
 
   schedule(delayMs: number, action: () => void): Scheduled {
-    return this.#queue.after(1000 * delayMs, action);
-  }
-
-  #drive(isDone: () => boolean): string | undefined {
-    while (!isDone()) {
-      const action = this.#queue.take();
-      if (action === undefined) return 'nothing more can happen';
-      action();
-    }
-    return undefined;
+    return this.#stage.schedule(delayMs, action);
   }
 
   *start(): Task {
@@ -107,9 +99,9 @@ export class CoreWorld extends BaseWorld implements DrivenWorld {
   }
 
   *stop(): Task<Remains> {
-    this.#queue.clear();
+    this.#stage.queue.clear();
     yield* sleep(this, 0);
     const files = new Map(this.#cores.map(({ disk }, index) => [index + 1, disk.files]));
-    return { files, logs: new Map(), traceHash: this.#hash.hex() };
+    return { files, logs: new Map(), traceHash: this.#stage.hash.hex() };
   }
 }
