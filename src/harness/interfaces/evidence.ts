@@ -32,6 +32,8 @@ export interface Evidence {
   readonly isInContainers?: boolean;
   /** The longest time for which the harness's own event loop was late. */
   readonly maxLagMs?: number;
+  /** When that loop was late. */
+  readonly stalls?: readonly Stall[] | undefined;
   readonly history: readonly HistoryEntry[];
   /** Everything that passed between clients and servers, where the system's clients record it. */
   readonly sessions?: readonly SessionRecord[];
@@ -44,4 +46,11 @@ export interface Evidence {
   /** All that the nodes printed, if the workload reads it. */
   readonly wholeOutput?: WholeOutput | undefined;
   readonly faults?: readonly FaultRecord[];
+}
+
+/** Between these two times, in nanoseconds, the harness's event loop was late by up to `lagMs`. */
+export interface Stall {
+  readonly from: number;
+  readonly until: number;
+  readonly lagMs: number;
 }

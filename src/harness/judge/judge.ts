@@ -161,6 +161,7 @@ export function judge(
     isSimulated: recording.isSimulated,
     isInContainers: isInContainers(system),
     maxLagMs: recording.maxLagMs,
+    stalls: recording.stalls,
     history,
     events,
     faults,

@@ -52,6 +52,8 @@ export interface Recording {
   readonly maxLagMs: number;
   /** The same after the workload phase. Absent if there was none. */
   readonly finalLagMs?: number;
+  /** Absent in a simulation, which has none. */
+  readonly stalls?: Evidence['stalls'];
   /** Nanoseconds at which the workload phase began and ended. */
   readonly workloadNs: readonly [number, number];
   readonly durationNs: number;

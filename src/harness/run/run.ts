@@ -8,7 +8,7 @@ import { messageOf } from '../../base/thrown.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import { inClauses } from '../../checker/wording.ts';
 import { HistoryRecorder } from '../history/history.ts';
-import type { TimedEvent } from '../interfaces/evidence.ts';
+import type { Stall, TimedEvent } from '../interfaces/evidence.ts';
 import { hasOutput } from '../interfaces/machines.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { observerOf, type SessionJournal } from '../interfaces/observer.ts';
@@ -24,6 +24,9 @@ import { collectExits, collectOutput } from '../world/shared/listeners.ts';
 import { assertionNotes, type NoteAssertion } from './assertion-notes.ts';
 import type { ClientRunner } from './client-runner.ts';
 import { Progress } from './progress.ts';
+
+/** Timers are that late also on an idle machine. */
+const MIN_STALL_MS = 5;
 
 /** A workload that fails on every operation must not hide the first reason among many. */
 const PROBLEMS_MAX = 20;
@@ -75,6 +78,8 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   readonly #noteAssertion: NoteAssertion;
   #maxLagMs = 0;
   #finalLagMs = 0;
+  readonly #stalls: Stall[] = [];
+  #lagTakenNs = 0;
   #broken: string | undefined;
   #isInterrupted = false;
   #endNs: number | undefined;
@@ -208,15 +213,23 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
 
   /** Records the longest stall of the harness since the last call. */
   takeLag(): void {
-    const lagMs = takeLagMs(this.world);
+    const lagMs = this.#noteStall();
     this.#maxLagMs = Math.max(this.#maxLagMs, lagMs);
     if (this.isHealing) this.#finalLagMs = Math.max(this.#finalLagMs, lagMs);
   }
 
   /** Forgets the stalls so far, because they cannot have changed the verdict. */
   forgetLag(): void {
-    takeLagMs(this.world);
+    this.#noteStall();
     this.#maxLagMs = 0;
+  }
+
+  #noteStall(): number {
+    const lagMs = takeLagMs(this.world);
+    const until = this.world.nowNs();
+    if (lagMs >= MIN_STALL_MS) this.#stalls.push({ from: this.#lagTakenNs, until, lagMs });
+    this.#lagTakenNs = until;
+    return lagMs;
   }
 
   /** Keeps these files and messages as the evidence of the run, and records no later event. */
@@ -232,6 +245,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
     if (startNs > 0 && !this.isHealing) this.workloadNs = [startNs, this.#endNs];
     // A stall may have ended the last wait just now.
     if (this.isHealing) this.takeLag();
+    else this.#noteStall();
     const failure = world.services?.failure();
     if (failure !== undefined) this.problem(failure);
   }
@@ -264,6 +278,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
       ...(this.#wholeOutput && { wholeOutput: this.#wholeOutput }),
       problems: this.#problems,
       maxLagMs: this.#maxLagMs,
+      ...(world.name !== 'simulation' && { stalls: this.#stalls }),
       ...(this.#finalLagMs > 0 && { finalLagMs: this.#finalLagMs }),
       workloadNs: this.workloadNs,
       durationNs: required(this.#endNs, 'the end of the run'),

@@ -14,7 +14,7 @@ export interface OlderFields {
 
 type Stored = OlderFields &
   Pick<Recording, 'faults' | 'events' | 'messageTrace'> &
-  Partial<Pick<Recording, 'exits' | 'unavailable'>>;
+  Partial<Pick<Recording, 'exits' | 'unavailable' | 'stalls' | 'maxLagMs'>>;
 type Upgraded<Given> = Omit<Given, keyof OlderFields> &
   Pick<Recording, 'isSimulated' | 'logRecords' | 'messageTrace'>;
 
@@ -29,8 +29,15 @@ export function upgradeRecording<Given extends Stored>(
     ...(logRecords && { logRecords: logRecords.map((one) => ({ level: 'unknown', ...one })) }),
     ...(stored.exits && { exits: stored.exits.map(withLastWords) }),
     ...(stored.unavailable && { unavailable: stored.unavailable.map(withClauses) }),
+    ...withStalls(stored),
     messageTrace: traceOf(stored, nodes),
   };
+}
+
+/** Before 0.5.0 a recording had only its longest stall, which may have been at any time. */
+function withStalls({ stalls, maxLagMs = 0 }: Stored): Pick<Recording, 'stalls'> {
+  if (stalls !== undefined || maxLagMs === 0) return {};
+  return { stalls: [{ from: 0, until: Number.MAX_SAFE_INTEGER, lagMs: maxLagMs }] };
 }
 
 /** Before 0.5.0 such a message had no clauses. What the nodes had answered followed its first colon. */

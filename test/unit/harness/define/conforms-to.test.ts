@@ -155,9 +155,15 @@ test('times order the steps, as far as the harness can know them', () => {
   );
   expect(verdicts).toEqual(['violation', 'pass', 'pass']);
   const longHold = ['1 take', '2 take', ...range(100).map(() => '1 text only'), '1 free', '2 free'];
-  const onRealNodes = (maxLagMs) =>
-    checked(longHold, {}, { isSimulated: false, maxLagMs })?.verdict;
-  expect([0, 30].map(onRealNodes)).toEqual(['violation', 'pass']);
+  const onRealNodes = (stalls) =>
+    checked(longHold, {}, { isSimulated: false, maxLagMs: 30, stalls })?.verdict;
+  const stallAt = (ms) => [{ from: ms * 1e6, until: (ms + 40) * 1e6, lagMs: 30 }];
+  // A stall of the harness excuses only the lines that it has delayed.
+  expect([[], stallAt(70), stallAt(500)].map(onRealNodes)).toEqual([
+    'violation',
+    'pass',
+    'violation',
+  ]);
 });
 
 test('a step that a later line reports may have happened earlier', () => {

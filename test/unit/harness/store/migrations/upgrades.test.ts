@@ -144,3 +144,11 @@ test('a recording gets levels in its log, and a message trace instead of its fil
   expect(upgraded).not.toHaveProperty('film');
   expect(upgradeRecording(upgraded, 1)).toEqual(upgraded);
 });
+
+test('the longest stall of an older recording may have been at any time', () => {
+  const stallsOf = (more) => upgradeRecording({ faults: [], events: new Map(), ...more }, 1).stalls;
+  expect(stallsOf({ maxLagMs: 30 })).toEqual([
+    { from: 0, until: Number.MAX_SAFE_INTEGER, lagMs: 30 },
+  ]);
+  expect(stallsOf({ maxLagMs: 3, stalls: [] })).toEqual([]);
+});
