@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { simulate } from '../../src/api/harness.ts';
-import { postgres, redis } from '../../src/api/services.ts';
+import { postgres, redis, service } from '../../src/api/services.ts';
 import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import { sized } from '../support/setup/size.ts';
 
@@ -198,6 +198,10 @@ test.each([
     /the service s1 opens a connection itself, so it cannot be simulated/,
   ],
   [redis({ image: 'redis:7' }), /an `image` cannot be simulated/],
-])('a server that cannot run is named as the cause: %#', async (service, sentence) => {
-  await expect(simulate({}, (sim) => sim.use(service))).rejects.toThrow(sentence);
+  [
+    service({ program: () => ({ command: ['bank'] }) }),
+    /`bank` cannot be simulated. A simulation runs only `node .* Use --world process/,
+  ],
+])('a server that cannot run is named as the cause: %#', async (used, sentence) => {
+  await expect(simulate({}, (sim) => sim.use(used))).rejects.toThrow(sentence);
 });

@@ -307,6 +307,8 @@ function systemOf<Client, Port extends string, Uses>(given: object, module?: str
     ...(compose === undefined ? (['name', 'ports', 'program'] as const) : (['nodes'] as const)),
     client === undefined ? 'open' : 'client',
   ]);
+  if (compose === undefined)
+    checkArgument(`program of the system ${name}`, definition.program, RULES.condition);
   if (client !== undefined) checkClient(name, definition);
   refuseUnknownMembers<SystemDefinition<Client, Port, Uses>>(`the system ${name}`, definition, {
     ...members,

@@ -573,6 +573,8 @@ function drawnTwice(name: string, draw: () => readonly PlanClient[]): readonly P
 }
 
 const DRAFT_MEMBERS = ['f', 'key', 'value'];
+/** A stored plan has these beside them, so users may copy them from there. */
+const TIMING_MEMBERS = ['at', 'after', 'limitMs'];
 
 function checkedDraft(subject: string, draft: Draft): Draft {
   checkArgument(subject, draft, [
@@ -583,8 +585,11 @@ function checkedDraft(subject: string, draft: Draft): Draft {
     (name) => !DRAFT_MEMBERS.includes(name) && field(draft, name) !== undefined,
   );
   if (other === undefined) return draft;
+  const advice = TIMING_MEMBERS.includes(other)
+    ? 'Use `pauseMs` and `timeoutMs` of the workload'
+    : 'Put it into `value`';
   throw new TypeError(
-    `${subject} has the member \`${other}\`, but an operation gets only \`f\`, \`key\` and \`value\`. Put it into \`value\``,
+    `${subject} has the member \`${other}\`, but an operation gets only \`f\`, \`key\` and \`value\`. ${advice}`,
   );
 }
 

@@ -7,6 +7,7 @@ import { MessageRecorder } from '../messages/message-trace.ts';
 import type { Narration } from '../messages/narrator.ts';
 import type { ClusterSpec } from '../plan/plan.ts';
 import { allEnded } from '../support/all-ended.ts';
+import { fullMessageOf } from '../support/harness-error.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { ServiceProgram, SteppedProgram } from './service-program.ts';
@@ -159,7 +160,7 @@ export class UsedServices {
         this.#running.set(name, running);
         waiting.push([name, running]);
       } catch (error) {
-        site.schedule(0, () => done(`the service ${name} did not start: ${messageOf(error)}`));
+        site.schedule(0, () => done(`the service ${name} did not start: ${fullMessageOf(error)}`));
         return;
       }
     }

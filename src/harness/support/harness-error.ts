@@ -1,3 +1,6 @@
+/** Errors that the user can fix, with the advice to show. */
+import { messageOf } from '../../base/thrown.ts';
+
 /** An error of the environment: what happened and what to do next, with a stable code. */
 export class HarnessError extends Error {
   override readonly name = 'HarnessError';
@@ -11,4 +14,10 @@ export class HarnessError extends Error {
     this.advice = advice;
     this.why = why;
   }
+}
+
+/** The message of an error with its cause and its advice, for a place that can only pass on a text. */
+export function fullMessageOf(error: unknown): string {
+  if (!(error instanceof HarnessError)) return messageOf(error);
+  return [error.message, error.why, error.advice].filter(Boolean).join(' ');
 }

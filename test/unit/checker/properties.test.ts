@@ -13,7 +13,11 @@ test('every checker of the built-in workloads has a property of the table', () =
     ),
   );
   expect(new Set(checks.map(({ checker }) => checker)).size).toBeGreaterThan(60);
-  expect(checks.filter((check) => !(propertyOfCheck(check) in properties))).toEqual([]);
+  const unlisted = checks.filter((check) => !(propertyOfCheck(check) in properties));
+  expect(
+    [...new Set(unlisted.map(({ checker }) => checker))],
+    'Add these checkers to src/systems/zookeeper/properties.ts',
+  ).toEqual([]);
 });
 
 test('no name stands in two rows', () => {

@@ -4,7 +4,6 @@ import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { required } from '../../../base/assert.ts';
 import { now, type Task, until } from '../../../base/task.ts';
-import { messageOf } from '../../../base/thrown.ts';
 import type { Fingerprint, ProgramMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { diskRulesOf, programOf } from '../../interfaces/nodes.ts';
@@ -27,6 +26,7 @@ import { untilCarriedOut, WorldError } from '../../interfaces/world-error.ts';
 import { type MessageRecorder, TEST_ENDPOINT } from '../../messages/message-trace.ts';
 import { exitReason } from '../../output/last-words.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { fullMessageOf } from '../../support/harness-error.ts';
 import { BaseWorld } from '../shared/base-world.ts';
 import { readableOutput } from '../shared/listeners.ts';
 import { NodeStarts } from '../shared/node-starts.ts';
@@ -408,7 +408,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       else module.start(program.environment ?? {});
       return undefined;
     } catch (error) {
-      return messageOf(error);
+      return fullMessageOf(error);
     }
   }
 }

@@ -172,10 +172,16 @@ test.each([
   [{ draw: () => ({ f: 'add', amount: 1 }) }, 'its result has the member `amount`'],
   [{ draw: (_, id) => ({ f: 'add', id }) }, 'its result has the member `id`'],
   [{ final: [{ f: 'add', keys: ['a'] }] }, 'of the workload own has the member `keys`'],
+  [{ draw: () => ({ f: 'add', limitMs: 5 }) }, 'Use `pauseMs` and `timeoutMs` of the workload'],
   [{ final: ['read'] }, 'must be an object with the name of an operation'],
   [{ pauseMs: -5 }, 'pauseMs of the workload own must be a number from 0'],
 ])('the members %j are refused', async (members, text) => {
   expect(await run(members).catch((error) => error.why ?? error.message)).toContain(text);
+});
+
+test('a program that is not a function is refused when the system is defined', () => {
+  const definition = { name: 'own', ports: {}, program: ['node', 'app.mjs'], open() {} };
+  expect(() => defineSystem(definition)).toThrow('program of the system own must be a function');
 });
 
 test('an answer of isRefusal that is only truthy gets one warning', async () => {
