@@ -9,7 +9,8 @@ import { defineSystem, Refused } from '../../src/harness/define/define-system.ts
 import { endingOf } from '../../src/harness/history/outcome.ts';
 import { example, newFolder } from '../support/stacks/run.ts';
 
-const { errorOf } = defineSystem({ compose: 'a.yaml', nodes: ['a'], client: { command: ['a'] } });
+const system = defineSystem({ compose: 'a.yaml', nodes: ['a'], client: { command: ['a'] } });
+const { errorOf } = system.client;
 
 async function open(command: string[], request = {}) {
   const watchdog = { add: vi.fn(), remove: vi.fn() };

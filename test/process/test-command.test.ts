@@ -46,9 +46,15 @@ const mistakes: Readonly<Record<string, readonly [string, string]>> = {
     'the system kv has no `open` (/',
   ],
   'a workload without a check': [
-    "import { defineWorkload } from 'umpire/harness';\n" +
-      "export const workload = defineWorkload({}, { name: 'set', draw: () => {}, operations: {} });",
+    "import { defineSystem, defineWorkload } from 'umpire/harness';\n" +
+      "const system = defineSystem({ module: './app.mjs' });\n" +
+      "export const workload = defineWorkload(system, { name: 'set', draw: () => {} });",
     'the workload set has no `check` (/',
+  ],
+  'a workload without a system': [
+    "import { defineWorkload } from 'umpire/harness';\n" +
+      "export const workload = defineWorkload({ name: 'set', draw: () => {}, check() {} });",
+    'the first argument of defineWorkload must be a system of defineSystem',
   ],
   'a workload that throws': ['const text: string = null!;\ntext.trim();', 'that-throws.ts:2'],
 };

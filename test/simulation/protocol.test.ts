@@ -8,8 +8,9 @@ import type { ServerConfig } from '../../src/server/core/context/config.ts';
 import { forRunningCluster } from '../../src/systems/zookeeper/hosts/running.ts';
 import { aimedScenarios } from '../../src/systems/zookeeper/scenarios/aimed.ts';
 import { type Draw, planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
-import { register, workloads } from '../../workloads/index.ts';
+import { workloads } from '../../workloads/index.ts';
 import { protocol } from '../../workloads/protocol/workload.ts';
+import { register } from '../../workloads/register/workload.ts';
 import { toldOf } from '../support/harness/told.ts';
 
 const draw: Draw = { seed: '1', workloads, world: 'simulation' };

@@ -243,6 +243,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   defined: DefinedSystem<Client>,
   given: object,
 ): Workload {
+  checkArgument('the first argument of defineWorkload', defined, [
+    'a system of defineSystem',
+    (value) => field(value, 'observers') !== undefined,
+  ]);
   const system = systemIn(defined);
   const definition = given as WorkloadDefinition<Client, Drawn, Final>;
   const forwards = system.client.kind === 'command' || system.nodes.kind === 'module';

@@ -40,7 +40,7 @@ test.each([
   ["path.toNamespacedPath('Q:/app/page.html')", 'Q:/app/page.html'],
 ])('%s is a real file', async (file, real) => {
   await expect(run(`fs.writeFileSync(${file}, '');`)).rejects.toThrow(
-    `a write to ${real}, outside`,
+    `a write to ${real}, a real file outside`,
   );
 });
 

@@ -38,7 +38,8 @@ describe('documents of the checkers', () => {
       ({ name, promise, needs = [] }) =>
         `| \`${name}\` | ${promise} | ${needs.map((need) => need.description).join(', ')} |`,
     );
-    expect(table.split('\n').slice(2)).toEqual(rows);
+    // An empty cell has one space.
+    expect(table.split('\n').slice(2)).toEqual(rows.map((row) => row.replace('|  |', '| |')));
   });
 
   test.each(snippets)('$name runs and prints what is said', async ({ code, prints }) => {
