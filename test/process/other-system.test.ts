@@ -37,7 +37,9 @@ test('one seed gives one trace for every system', () => {
 });
 
 test('a simulation refuses async functions, and says what to do instead', () => {
-  const workload = registerWorkload({ isHasty: false, serverFile });
+  const forProcesses = registerWorkload({ isHasty: false, serverFile });
+  const { nodes } = registerWorkload({ isHasty: false }).system;
+  const workload = { ...forProcesses, system: { ...forProcesses.system, nodes } };
   const { result } = runSimulated(planFor(workload, 'simulation'), workload, settings);
   expect(result.verdict).toBe('harness-error');
   expect(result.sentence).toContain('is an async function, which a simulation cannot run');

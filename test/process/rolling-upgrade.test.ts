@@ -8,9 +8,9 @@ import { bundleServer } from '../../src/build/bundle.ts';
 import { projectRoot } from '../../src/build/installation.ts';
 import { defineFault } from '../../src/harness/define/define-fault.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { RunResult } from '../../src/harness/interfaces/result.ts';
 import type { System } from '../../src/harness/interfaces/system.ts';
-import { runPlan } from '../../src/harness/run/one-run.ts';
+import { judge } from '../../src/harness/judge/judge.ts';
+import { interpret } from '../../src/harness/run/interpreter.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { askText } from '../../src/harness/world/real/probes.ts';
 import { umpireProcesses, umpireProgram } from '../../src/systems/zookeeper/system.ts';
@@ -82,11 +82,13 @@ test.skipIf(!hasRelease)(
     });
     const result = await decidedResult(
       () =>
-        new Promise<RunResult>((done) => {
+        new Promise((done) => {
           const world = new ProcessWorld({ cluster: plan.cluster, seed: plan.seed, system });
-          runPlan(plan, world, workload, { now: Date.now, commit: null }, (outcome) =>
-            done(outcome.result),
-          );
+          interpret(plan, world, workload, (recording) => {
+            // The released servers write their events in the format of that release.
+            const upgraded = { ...recording, ...system.traits.upgrade(recording) };
+            done(judge(plan, workload, upgraded, Date.now));
+          });
         }),
     );
     expect(result.verdict, result.reasons.join('\n')).toBe('pass');

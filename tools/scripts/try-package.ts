@@ -117,7 +117,7 @@ function runToPass(cwd: string, source: string, ...command: readonly string[]): 
 
 /** The project has no libraries for Docker, so the real servers are processes. `.ci/run` runs the same plans in containers. */
 function runFirstJob(): void {
-  const output = runToPass(project, 'a tarball');
+  const output = runToPass(project, 'a tarball', 'run');
   const seed = `seed ${sourcesSeed()} (from the sources`;
   expect(output.includes(seed), 'the first job has the seed of the clone', output);
 }
