@@ -80,6 +80,17 @@ export function isAboutWrite(finding: Finding): boolean {
 export const isDuplicate = (finding: Finding): boolean =>
   finding.property === property('Duplicate');
 
+/** The duplicates that these checks have found, as if nothing were lost beside them. */
+export function duplicatesIn(checks: readonly CheckResult[]): readonly Finding[] {
+  const withDuplicates = checks.flatMap(({ loss: _, ...check }) => {
+    const anomalies = allOf(check)
+      .filter(isDuplicate)
+      .flatMap(({ anomaly }) => anomaly ?? []);
+    return anomalies.length === 0 ? [] : [{ ...check, anomalies }];
+  });
+  return violationsIn(withDuplicates);
+}
+
 /** A check may have found both a loss and a duplicate, and the finding is about only one of them. */
 export const lossOf = (finding: Finding): Loss | undefined =>
   isDuplicate(finding) ? undefined : finding.check.loss;

@@ -3,7 +3,7 @@
  */
 
 import { sleep, type Task } from '../../base/task.ts';
-import { type Finding, isAboutWrite, violationsIn } from '../../checker/findings.ts';
+import { duplicatesIn, type Finding, isAboutWrite, violationsIn } from '../../checker/findings.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import type { RunContext } from './client-runner.ts';
@@ -62,7 +62,9 @@ function* awaitStandstill(
   for (;;) {
     const { endings, entries } = yield* readEverywhere(run, nodes, reads);
     const checks = endings.every(areAnswers) ? violationsWith(run, entries) : [];
-    const finding = violationsIn(checks).find((one) => isAboutWrite(one) && countWrong(one) > 0);
+    // Such late writes look lost, which must not hide a duplicate in the same check.
+    const findings = [...duplicatesIn(checks), ...violationsIn(checks)];
+    const finding = findings.find((one) => isAboutWrite(one) && countWrong(one) > 0);
     if (finding === undefined) return undefined;
     firstCount ??= countWrong(finding);
     if (countWrong(finding) < firstCount) return undefined;

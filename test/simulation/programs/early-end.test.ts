@@ -16,6 +16,7 @@ async function runOf(name, nemesis = ['pause'], options = {}) {
 test.each([
   ['asserts', /^Assertion broken/],
   ['ids', /^Duplicate: the id 1/],
+  ['repeats', /^Duplicate: add 5 /],
   ['loses', /^Acknowledged write lost: 1 of/],
 ])('the run of %s ends early', async (name, sentence) => {
   const result = await runOf(name);

@@ -17,7 +17,15 @@ export function add(value) {
   always(MODE !== 'asserts' || value !== WRONG, 'it holds');
   if (MODE === 'lags') setTimeout(append, 3000, value);
   else if (!MODE.startsWith('loses') || value !== WRONG) append(value);
+  if (MODE === 'repeats' && value === WRONG) append(value);
   if (MODE === 'loses-and-repeats' && value > WRONG) append(value);
+}
+
+/** Other writes are acknowledged while this read is under way. */
+export async function slowRead() {
+  const values = read();
+  await new Promise((resolve) => setTimeout(resolve, 1000));
+  return values;
 }
 
 export const generate = (value) => (value === WRONG ? 1 : value);

@@ -13,6 +13,10 @@ export const workloads = [
   ...['asserts', 'loses', 'loses-and-repeats', 'repeats-at-start', 'lags'].map((name) =>
     workload(name, 'add', set),
   ),
+  workload('repeats', 'add', {
+    ...set,
+    operations: { read: (client) => client.invoke({ f: 'slowRead' }) },
+  }),
   workload('ids', 'generate', { check: checkUniqueIds }),
   // This check forgets what it has seen as soon as the history is long.
   workload('forgets', 'generate', {
