@@ -93,10 +93,7 @@ export async function drive<
     // As in `simulate`, the first seed runs twice, to find what escapes the simulation.
     const audit = index === 0 && !isReal ? new Audit() : undefined;
     let failure = await carryOut(attempt, audit);
-    if (audit !== undefined) {
-      audit.rewind();
-      failure ??= await retry(behaviour, audit);
-    }
+    if (audit !== undefined) failure ??= await retry(behaviour, audit);
     if (failure !== undefined)
       throw await errorOf({ spec, behaviour, seed, failure }, retry, shrinkRuns);
     for (const line of attempt.printed) console.log(line);

@@ -1,5 +1,9 @@
-/** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
+/**
+ * The engine that simulates the workloads of a test file. A plan runs once. If it runs again, for its message trace or for
+ * `--twice`, an audit compares the runs.
+ */
 
+import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { simulatedModulesOf } from '../../harness/interfaces/nodes.ts';
 import type { System } from '../../harness/interfaces/system.ts';
@@ -7,7 +11,6 @@ import type { Workload } from '../../harness/interfaces/workload.ts';
 import { derivedGoals } from '../../harness/interfaces/workload-goals.ts';
 import type { MessageRecorder } from '../../harness/messages/message-trace.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
-import { traceHashOf } from '../../harness/run/one-run.ts';
 import { SERVICES } from '../../harness/support/service-files.ts';
 import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
 import { Audit } from '../../harness/world/programs/audit.ts';
@@ -24,7 +27,8 @@ export function programEngine(
   described: Iterable<Workload>,
   aliases: Aliases,
 ): Engine {
-  const audited = new Set<string>();
+  /** The workloads of which one run has shown that their programs create no real resources. */
+  const watched = new Set<string>();
   let audit: Audit | undefined;
   let world: ProgramWorld | undefined;
   let refusesLack = false;
@@ -44,16 +48,16 @@ export function programEngine(
       return own.system;
     };
     const { system } = outer;
-    // The audit compares two runs, so the run that records the messages is not a part of it.
     const simulate = (plan: Plan, recorder?: MessageRecorder): ProgramWorld => {
       world = new ProgramWorld({
         plan,
+        audit,
         refusesLack,
         system,
         loadSystem,
         folder: dirname(file),
         aliases: new Map([...aliases, ...replacements(simulatedModulesOf(system), dirname(file))]),
-        ...(recorder === undefined ? { audit } : { recorder, servicesFolder }),
+        ...(recorder && { recorder, servicesFolder }),
       });
       return world;
     };
@@ -82,20 +86,24 @@ export function programEngine(
   const engine = makeEngine(new Map(Array.from(described, (one) => [one.name, simulated(one)])));
 
   function simulate(task: SimulationTask, say?: Say): SimulationRun {
-    const workload = engine.workloads.get(task.plan.workload);
-    // Under an audit each breakpoint would be met twice.
-    if (workload === undefined || audited.has(workload.name) || task.debugging !== undefined)
-      return engine.simulate(task, say);
-    audit = new Audit();
+    const { workload } = task.plan;
+    audit = new Audit({ watchesResources: !watched.has(workload) && task.debugging === undefined });
     try {
-      const secondTraceHash = traceHashOf(task.plan, workload, { now: Date.now, commit: null });
-      audit.rewind();
-      const run = engine.simulate({ ...task, isTwice: false });
-      return task.isTwice === true && secondTraceHash !== null ? { ...run, secondTraceHash } : run;
+      const run = engine.simulate(task, say);
+      if (run.result.verdict === 'harness-error') return run;
+      if (task.debugging === undefined) watched.add(workload);
+      return audit.failure === undefined ? run : asUnrepeated(run, audit.failure);
     } finally {
-      if (audit.failure === undefined) audited.add(workload.name);
       audit = undefined;
     }
+  }
+
+  /** The verdict of the first run stands. The data of the services is from the second run, so it would mislead. */
+  function asUnrepeated(run: SimulationRun, why: string): SimulationRun {
+    if (nodeFiles !== undefined) rmSync(nodeFiles, { recursive: true, force: true });
+    nodeFiles = undefined;
+    const reasons = [`a replay may differ from this run: ${why}`, ...run.result.reasons];
+    return { ...run, result: { ...run.result, reasons } };
   }
 
   /** A run that fails after a program did not get its native addon says nothing about the system. It is repeated to be refused there. */

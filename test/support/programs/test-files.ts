@@ -58,7 +58,8 @@ export async function simulatorOf(
 /** For plans that a test has changed. The runs keep their recordings. */
 export async function planSimulator(file: string, name: string) {
   const engine = programEngine(file, [await workloadIn(file, name)], aliases);
-  return (plan: Plan) => inNewTurn(() => engine.simulate({ plan, keep: 'always' }));
+  return (plan: Plan, task = {}) =>
+    inNewTurn(() => engine.simulate({ plan, keep: 'always', ...task }));
 }
 
 export const storeSimulator = (): Promise<Simulator> =>

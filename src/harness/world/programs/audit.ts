@@ -1,6 +1,6 @@
 /**
- * Looks for inputs that escape the simulation, in two runs of one seed. The first run names each real asynchronous resource
- * that a guest makes. The second names the first effect that differs.
+ * Looks for inputs that escape the simulation, in the runs of one seed. The first run names each real asynchronous resource
+ * that a guest creates. Each later run names the first effect that differs.
  */
 import { type AsyncHook, AsyncResource, createHook } from 'node:async_hooks';
 import { hash32 } from '../../../base/prng.ts';
@@ -15,11 +15,17 @@ export class Audit {
   readonly #effects: number[] = [];
   /** Undefined in the first run. */
   #compared: number | undefined;
-  /** Why the first run ended early. */
+  readonly #watchesResources: boolean;
+  /** Why a run ended early. */
   failure: string | undefined;
 
-  /** Call it between the runs. */
-  rewind(): void {
+  constructor({ watchesResources = true }: { readonly watchesResources?: boolean } = {}) {
+    this.#watchesResources = watchesResources;
+  }
+
+  /** Called at the end of each run. The next run is compared with the first one. */
+  endRun(failure: string | undefined): void {
+    this.failure = failure;
     this.#compared = 0;
   }
 
@@ -31,9 +37,9 @@ export class Audit {
     return true;
   }
 
-  /** The hook slows down every promise, so the second run has none. */
+  /** The hook slows down every promise, so later runs have none. */
   watchResources(): AsyncHook | undefined {
-    if (this.#compared !== undefined) return undefined;
+    if (this.#compared !== undefined || !this.#watchesResources) return undefined;
     return createHook({
       init(_id, type, _trigger, resource): void {
         const maker = runningGuest();

@@ -122,7 +122,6 @@ export async function simulate<T>(
   };
   const audit = new Audit();
   await run(seed, audit, true);
-  audit.rewind();
   const runs = [await run(seed, audit)];
   while (runs.length < (options.runs ?? 1)) runs.push(await run(`${seed}-${runs.length}`));
   return runs;

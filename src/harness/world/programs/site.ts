@@ -140,7 +140,7 @@ export class Site extends Stage implements Surroundings {
     }
     if (this.#refusals.size > 0)
       this.#failure = `${[...this.#refusals.values()].join('.\n')}. ${AFTER_REFUSAL}`;
-    if (audit !== undefined) audit.failure = this.#failure;
+    audit?.endRun(this.#failure);
     return this.#failure;
   }
 
