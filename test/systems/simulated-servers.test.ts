@@ -1,14 +1,17 @@
 /** PostgreSQL and Redis on the simulated clock answer as the real ones do, and the same way each time. */
 import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { simulate } from '../../src/api/harness.ts';
 import { postgres, redis, service } from '../../src/api/services.ts';
 import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
+import { Stepper } from '../../src/harness/world/stepped/stepper.ts';
 import { sized } from '../support/setup/size.ts';
 
-const [CASES, WRITER] = ['cases', 'writer'].map((name) =>
+const [CASES, QUERY, WRITER] = ['cases', 'query', 'writer'].map((name) =>
   join(import.meta.dirname, `../support/servers/${name}.mjs`),
 );
 const OF_SNAPSHOTS = [
@@ -155,6 +158,58 @@ test.each([
       expect(kept > 50 && kept <= sent + 1, `${kept} of ${sent}`).toBe(true);
   },
 );
+
+const queried = (server, sql) =>
+  simulate({}, async (sim) => {
+    const { url } = await sim.use(server);
+    const startMs = Date.now();
+    const [rows] = await printed(sim, QUERY, [url, sql]);
+    return { rows, startMs };
+  }).then(([{ value }]) => value);
+
+test('uuid_generate_v1 works without the daemon and the clock file of the host', async () => {
+  const server = postgres({ schema: 'CREATE EXTENSION "uuid-ossp"' });
+  const { rows } = await queried(server, 'SELECT uuid_generate_v1() AS id');
+  expect(rows).toEqual([{ id: expect.stringMatching(/^[\da-f]{8}-[\da-f]{4}-1/) }]);
+});
+
+test('a log line that is longer than the pipe of the logging collector does not block', async () => {
+  const server = postgres({ settings: { logging_collector: 'on' } });
+  const sql = "DO $$ BEGIN RAISE LOG '%', repeat('x', 500000); END $$";
+  expect((await queried(server, sql)).rows).toEqual([]);
+});
+
+test('a new data directory is the same each time', async () => {
+  const sql = 'SELECT system_identifier, stats_reset FROM pg_control_system(), pg_stat_bgwriter';
+  const first = await queried(postgres(), sql);
+  const cache = mkdtempSync(join(tmpdir(), 'umpire-cache-'));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(cache, { recursive: true });
+  });
+  vi.stubEnv('XDG_CACHE_HOME', cache);
+  // A process remembers the installation for each PATH.
+  vi.stubEnv('PATH', `${process.env.PATH}:${cache}`);
+  expect(await queried(postgres(), sql)).toEqual(first);
+});
+
+test('a long schema takes no more simulated time than a short one', async () => {
+  const inserts = Array.from({ length: 2000 }, (_, n) => `INSERT INTO numbers VALUES (${n});`);
+  const sql = 'SELECT count(*)::int FROM numbers';
+  const short = await queried(postgres({ schema }), sql);
+  const long = await queried(postgres({ schema: [`${schema};`, ...inserts].join('\n') }), sql);
+  expect(long.rows).toEqual([{ count: 2000 }]);
+  expect(long.startMs - short.startMs).toBeLessThan(200);
+});
+
+test('the idle threads of Redis cost few steps', async () => {
+  const steps = vi.spyOn(Stepper.prototype, 'exchange');
+  await simulate({}, async (sim) => {
+    await sim.use(redis({ settings: { 'io-threads': 4 } }));
+    await sim.sleep(100);
+  });
+  expect(steps.mock.calls.length).toBeLessThan(2000);
+});
 
 const TEN_MINUTES = {
   tcp_keepalives_idle: 540,

@@ -103,18 +103,26 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     const at = { host: machine.address, port: program.port };
     const ping = (): unknown => program.ping?.(at);
     let isPrepared = false;
-    const prepare = (done: (isServing: boolean) => void): void =>
+    // A schema may have thousands of statements, and its speed is not tested.
+    const setPreparing = (isPreparing: boolean): void => {
+      machine.isInstant = isPreparing;
+      server.setPreparing(isPreparing);
+    };
+    const prepare = (done: (isServing: boolean) => void): void => {
+      setPreparing(true);
       ask(
         operator,
         PREPARE_MS,
         () => program.prepare?.(at),
         (answer) => {
           isPrepared = true;
+          setPreparing(false);
           server.disk.flushAll();
           if ('error' in answer) server.failure ??= messageOf(answer.error);
           done(server.failure === undefined);
         },
       );
+    };
     return {
       ...this.#placeOf(machine, program.port),
       change: (change, done) => server.change(change, done),

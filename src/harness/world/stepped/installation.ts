@@ -1,12 +1,13 @@
 /** The version of a server, and the files with which each of its runs begins. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
 import type { SteppedProgram } from '../../interfaces/service-program.ts';
 import { lastWordOf } from '../../output/last-words.ts';
 import { keptFile } from '../../support/kept-files.ts';
 import { filesBelow } from './server-disk.ts';
 import { describeFailure, NOWHERE, Stepper } from './stepper.ts';
+import { stepperTools } from './stepper-tools.ts';
 
 export interface Installation {
   readonly version: string;
@@ -26,18 +27,19 @@ export function installationOf(program: SteppedProgram): Installation {
   const { status, stdout, stderr } = spawnSync('sh', ['-c', versionScript], { encoding: 'utf8' });
   if (status !== 0) throw new Error(lastWordOf(stderr.trim().split('\n')).replace(/^error: /, ''));
   const install = (path: string): void => writeFileSync(path, serialize(installed(program)));
-  const files =
-    installScript && deserialize(readFileSync(keptFile('files', [stdout, installScript], install)));
+  const inputs = [stdout, installScript, stepperTools().installer];
+  const files = installScript && deserialize(readFileSync(keptFile('files', inputs, install)));
   const installation = { version: stdout.trim().split('\n').at(-1) as string, files: files || [] };
   known.set(key, installation);
   return installation;
 }
 
 function installed(program: SteppedProgram): Installation['files'] {
-  const command = ['sh', '-c', program.installScript as string];
+  const command = ['sh', '-c', `export LD_PRELOAD=$PWD/installer.so\n${program.installScript}`];
   const stepper = new Stepper(NOWHERE, { ...program.program(NOWHERE), command }, INSTALL_MS);
   try {
     writeFiles(stepper.folder, []);
+    copyFileSync(stepperTools().installer, `${stepper.folder}/installer.so`);
     const records = stepper.exchange(0, [{ kind: 'start' }]);
     const end = records.find(({ kind }) => kind === 'ended' || kind === 'failed');
     if (end?.kind === 'failed') throw new Error(`its installation ${describeFailure(end)}`);

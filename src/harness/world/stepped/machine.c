@@ -9,7 +9,7 @@
 #include <sys/utsname.h>
 
 #define ALSO(alias64, name) extern typeof(name) alias64 __attribute__((alias(#name)))
-enum { KEEP_IDLE_SECONDS = 7200, RANDOM_BYTES = 4096 };
+enum { KEEP_IDLE_SECONDS = 7200, RANDOM_BYTES = 4096, PIPE_RETRY_US = 100 };
 
 ssize_t getrandom(void *bytes, size_t size, UNUSED unsigned flags) {
   for (size_t at = 0; at < size; at++) ((char *)bytes)[at] = drawBelow(256);
@@ -18,8 +18,10 @@ ssize_t getrandom(void *bytes, size_t size, UNUSED unsigned flags) {
 int getentropy(void *bytes, size_t size) { return getrandom(bytes, size, 0) < 0; }
 int RAND_bytes(unsigned char *bytes, int size) { return getrandom(bytes, size, 0) == size; }
 
-/* The figures of the host would differ in a replay. A server has a default for each. */
-static bool isOfHost(const char *path) { return !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5); }
+/* The figures of the host, and the state that libuuid keeps there, would differ in a replay. A server has a default for each. */
+static bool isOfHost(const char *path) {
+  return !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5) || !strncmp(path, "/var/lib/libuuid/", 17);
+}
 static bool isRandom(const char *path) { return !strcmp(path, "/dev/urandom") || !strcmp(path, "/dev/random"); }
 
 int open(const char *path, int flags, ...) {
@@ -61,9 +63,11 @@ int bind(int fd, const struct sockaddr *address, socklen_t size) {
   struct sockaddr_un local = unixAddress(address);
   return address->sa_family == AF_INET ? syscall(SYS_bind, fd, &local, UNIX_BYTES) : syscall(SYS_bind, fd, address, size);
 }
-/* No server listens at port 0, so that answer is known. */
+/* The result is known for a local daemon such as uuidd, which this machine does not have, and for port 0, where nothing listens. */
 int connect(UNUSED int fd, const struct sockaddr *address, UNUSED socklen_t size) {
-  if (address->sa_family != AF_INET || ((const struct sockaddr_in *)address)->sin_port != 0) refuse("opens a connection itself");
+  bool isOfDaemon = address->sa_family == AF_UNIX;
+  bool isPortZero = address->sa_family == AF_INET && ((const struct sockaddr_in *)address)->sin_port == 0;
+  if (!isOfDaemon && !isPortZero) refuse("opens a connection itself");
   errno = ECONNREFUSED;
   return -1;
 }
@@ -152,10 +156,21 @@ static void keepReplaced(int log, int fd, off_t from, off_t end) {
   } while (size > 0 && from < end);
 }
 
+/* A write to a full pipe would block while it has the turn, so the reader gets turns until there is room. */
+static void awaitRoom(int pipe) {
+  if (fcntl(pipe, F_GETFL) & O_NONBLOCK) return;
+  struct pollfd end = { pipe, POLLOUT, 0 };
+  while (ppoll(&end, 1, &(struct timespec){ 0 }, NULL) == 0) {
+    wake(0, false);
+    sleepFor(PIPE_RETRY_US);
+  }
+}
+
 /* The offset -1 means the position of the descriptor. */
 ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t offset) {
-  struct stat file;
+  struct stat file = { 0 };
   int log = openUndo(fd, &file);
+  if (S_ISFIFO(file.st_mode)) awaitRoom(fd);
   if (log >= 0) {
     size_t size = 0;
     for (int i = 0; i < count; i++) size += parts[i].iov_len;

@@ -234,6 +234,7 @@ static void serveStep(struct record step, char **command) {
     at += sizeof order;
     if (order.kind == START) startServer(command, order.value);
     else if (order.kind == SIGNAL) signalServer(order.value);
+    else if (order.kind == PREPARE) memory.isPreparing = order.value != 0;
     else if (order.kind == OPEN) openConnection(order.id, order.value, at);
     else serveConnection(order, at);
   }

@@ -30,7 +30,7 @@
 enum { SLOTS = 4096, SHARED_FD = 900, DONE_FD = 901, SOCKET_BYTES = 64 << 10, OUTBOX_BYTES = 4 << 20 };
 
 enum kind {
-  STEP, START, SIGNAL, OPEN, SHUT, CREDIT, /* from the harness */
+  STEP, START, SIGNAL, PREPARE, OPEN, SHUT, CREDIT, /* from the harness */
   DATA, CLOSE, /* both ways */
   TAKEN, ROOM, KEEP_IDLE, KEEP_INTERVAL, KEEP_COUNT, USER_TIMEOUT, LOG, ENDED, FAILED, IDLE /* to the harness */
 };
@@ -49,6 +49,8 @@ struct __attribute__((aligned(1 << 16))) shared {
   dev_t disk;
   /* A thread runs that has no slot, because its creator went around the library. */
   bool hasStrayThread;
+  /* The harness is the only client, so an interruption would show nothing and only take time. */
+  bool isPreparing;
   int slotCount;
   struct slot slots[SLOTS];
   size_t outBytes;

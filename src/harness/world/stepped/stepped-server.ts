@@ -98,6 +98,11 @@ export class SteppedServer {
     if (!this.isRunning) this.#options.machine.listeners.clear();
   }
 
+  /** While the harness prepares the data, no statement is interrupted. */
+  setPreparing(isPreparing: boolean): void {
+    this.#order({ kind: 'prepare', value: Number(isPreparing) });
+  }
+
   orphans(): readonly Orphan[] {
     return [...this.#connections.values()].filter(({ isOrphan }) => isOrphan);
   }

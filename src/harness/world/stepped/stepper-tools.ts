@@ -1,4 +1,4 @@
-/** Compiles the scheduler and the library of this folder at their first use. */
+/** Compiles the scheduler and the libraries of this folder at their first use. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { keptFile } from '../../support/kept-files.ts';
 export interface StepperTools {
   readonly scheduler: string;
   readonly library: string;
+  readonly installer: string;
 }
 
 export const C_FOLDER = join(projectRoot, 'src/harness/world/stepped');
@@ -17,6 +18,7 @@ const FLAGS = ['-O2', '-Wall', '-Wextra', '-U_FORTIFY_SOURCE', '-fno-builtin'];
 export const BUILDS: Readonly<Record<keyof StepperTools, readonly string[]>> = {
   scheduler: [...FLAGS, 'scheduler.c'],
   library: [...FLAGS, '-shared', '-fPIC', 'turns.c', 'machine.c', '-ldl', '-pthread'],
+  installer: [...FLAGS, '-shared', '-fPIC', 'installer.c'],
 };
 
 function compiled(name: keyof StepperTools, libc: string): string {
@@ -46,6 +48,10 @@ export function stepperTools(): StepperTools {
   const isFit = process.platform === 'linux' && process.arch.endsWith('64');
   const libc = isFit && spawnSync('getconf', ['GNU_LIBC_VERSION'], { encoding: 'utf8' }).stdout;
   if (!libc) throw new Error('it needs Linux with 64 bits and the GNU C library');
-  tools = { scheduler: compiled('scheduler', libc), library: compiled('library', libc) };
+  tools = {
+    scheduler: compiled('scheduler', libc),
+    library: compiled('library', libc),
+    installer: compiled('installer', libc),
+  };
   return tools;
 }

@@ -14,6 +14,7 @@ const KINDS = [
   'step',
   'start',
   'signal',
+  'prepare',
   'open',
   'shut',
   'credit',

@@ -6,7 +6,7 @@
 #include <sys/time.h>
 
 #define OF_THREAD static __thread __attribute__((tls_model("initial-exec")))
-enum { AHEAD_US = 100, RETRY_US = 20, MOST_COMPARISONS = 64 };
+enum { AHEAD_US = 100, RETRY_US = 20, LONGEST_RETRY_US = 10000, MOST_COMPARISONS = 64 };
 OF_THREAD int me;
 /* The thread is interrupted after so many comparisons. With 0 it runs until it waits. */
 OF_THREAD int budget;
@@ -40,7 +40,8 @@ static sigset_t blockSignals(void) {
 static bool awaitTurn(const sigset_t *mask) {
   struct slot *own = &shared()->slots[me];
   while (!__atomic_exchange_n(&own->hasTurn, 0, __ATOMIC_ACQUIRE)) syscall(SYS_futex, &own->hasTurn, FUTEX_WAIT, 0, NULL);
-  budget = own->pid != shared()->slots[0].pid && drawBelow(2) ? 1 + drawBelow(MOST_COMPARISONS) : 0;
+  bool mayBeInterrupted = own->pid != shared()->slots[0].pid && !shared()->isPreparing;
+  budget = mayBeInterrupted && drawBelow(2) ? 1 + drawBelow(MOST_COMPARISONS) : 0;
   if (own->alarmUs <= shared()->nowUs) {
     own->alarmUs = NEVER;
     raise(SIGALRM);
@@ -174,9 +175,14 @@ int sem_post(sem_t *semaphore) {
   wakeWaiters(semaphore);
   return ((typeof(sem_post) *)dlsym(RTLD_NEXT, "sem_post"))(semaphore);
 }
+/* A server may hold a mutex for ever to keep a thread idle, so the pauses between the attempts grow. */
 int pthread_mutex_lock(pthread_mutex_t *mutex) {
   int error;
-  while ((error = pthread_mutex_trylock(mutex)) == EBUSY) sleepFor(RETRY_US);
+  int64_t pauseUs = RETRY_US;
+  while ((error = pthread_mutex_trylock(mutex)) == EBUSY) {
+    sleepFor(pauseUs);
+    if (pauseUs < LONGEST_RETRY_US) pauseUs *= 2;
+  }
   return error;
 }
 static int awaitCondition(pthread_cond_t *condition, pthread_mutex_t *mutex, int64_t endUs) {
