@@ -1,9 +1,17 @@
 /** Broken connections and services, with real processes. */
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawn } from 'node:child_process';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
+import { commandLineArguments } from '../support/cli/programs.ts';
 import { example, LISTS, newFolder, runStack } from '../support/stacks/run.ts';
 
 test.each([
@@ -41,6 +49,33 @@ test('PostgreSQL loses the reply to a COMMIT, and shrinking that run keeps its b
     'SELECT count(*) FROM (SELECT 1 FROM charges GROUP BY id HAVING count(*) > 1) AS twice';
   const count = execFileSync('sh', [script, '-Atc', twice], { cwd: folder, encoding: 'utf8' });
   expect(Number(count)).toBeGreaterThan(0);
+});
+
+test('kill -9 of a run with PostgreSQL leaves no folder and no shared memory', async () => {
+  const [folder, temporary] = [newFolder(), newFolder()];
+  chmodSync(temporary, 0o755);
+  const words = ['test', example('payments/double-charge.ts'), '--world=process', '--nemesis=none'];
+  const harness = spawn(process.execPath, [...commandLineArguments, ...words], {
+    cwd: folder,
+    env: { ...process.env, TMPDIR: temporary },
+    stdio: 'ignore',
+  });
+  onTestFinished(() => void harness.kill('SIGKILL'));
+  // The seventh line of this file names the segment, and the eighth the state of the server.
+  const serverLines = () =>
+    readdirSync(temporary)
+      .map((world) => join(temporary, world, 'server-1/data/main/postmaster.pid'))
+      .filter((file) => existsSync(file))
+      .flatMap((file) => readFileSync(file, 'utf8').split('\n'));
+  await expect.poll(() => serverLines()[7]).toContain('ready');
+  const segment = serverLines()[6].trim().split(/ +/)[1];
+  const segments = () => readFileSync('/proc/sysvipc/shm', 'utf8').split('\n');
+  const isShared = () => segments().some((line) => line.trim().split(/ +/)[1] === segment);
+  expect(isShared()).toBe(true);
+  harness.kill('SIGKILL');
+  const left = () => readdirSync(temporary).filter((name) => name.startsWith('umpire-'));
+  await expect.poll(left, { timeout: 20_000 }).toEqual([]);
+  expect(isShared()).toBe(false);
 });
 
 test('payments/lost-update.ts shows its bug', async () => {

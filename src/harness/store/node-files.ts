@@ -3,27 +3,29 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { moveFiles } from '../support/move-files.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
+import { Watchdog } from '../support/watchdog.ts';
 
 /** Shrinking makes hundreds of failed runs. Only the first and the newest ones keep their files. */
 const HELD_MAX = 8;
 
-const held = new Set<string>();
+const held = new Map<string, Watchdog>();
 
 function discardAll(): void {
-  for (const folder of held) discardNodeFiles(folder);
+  for (const folder of held.keys()) discardNodeFiles(folder);
 }
 
 /** Returns the folder, by default an empty one. It is removed at the end of the process, unless it was stored. */
 export function holdNodeFiles(folder = makeTemporaryFolder('umpire-files-')): string {
-  const [, second] = held;
+  const [, second] = held.keys();
   if (held.size >= HELD_MAX && second !== undefined) discardNodeFiles(second);
   if (held.size === 0) process.on('exit', discardAll);
-  held.add(folder);
+  if (!held.has(folder)) held.set(folder, new Watchdog(folder));
   return folder;
 }
 
 export function discardNodeFiles(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
+  held.get(folder)?.close();
   held.delete(folder);
   if (held.size === 0) process.off('exit', discardAll);
 }

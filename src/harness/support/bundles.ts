@@ -1,7 +1,5 @@
 /** Bundles that live as long as this process, each made once. */
-import { spawn } from 'node:child_process';
 import { copyFileSync, rmSync } from 'node:fs';
-import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { bundleServer, type SourcePatch } from '../../build/bundle.ts';
@@ -9,24 +7,20 @@ import { isBuilt } from '../../build/installation.ts';
 import { keptBundle } from '../../build/kept-bundles.ts';
 import { HarnessError } from './harness-error.ts';
 import { isDiskFull, MAKE_SPACE, makeTemporaryFolder } from './temporary-folder.ts';
+import { Watchdog } from './watchdog.ts';
 
 let folder: string | undefined;
 const made = new Map<string, Promise<string>>();
-
-/** The input of this shell ends with this process, also after `kill -9`. Windows has no such shell. */
-function removeAfterKill(path: string): void {
-  const words = ['-c', 'read _; rm -rf "$0"', path];
-  const shell = spawn('/bin/sh', words, { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
-  shell.on('error', () => {}).unref();
-  (shell.stdin as Socket | null)?.unref();
-}
 
 /** It is removed when this process ends. */
 export function temporaryFolder(): string {
   if (folder === undefined) {
     const created = makeTemporaryFolder('umpire-cli-');
-    process.once('exit', () => rmSync(created, { recursive: true, force: true }));
-    removeAfterKill(created);
+    const watchdog = new Watchdog(created);
+    process.once('exit', () => {
+      rmSync(created, { recursive: true, force: true });
+      watchdog.close();
+    });
     folder = created;
   }
   return folder;

@@ -20,6 +20,7 @@ import { diskSetting } from '../../harness/nemesis/service-faults.ts';
 import { promised } from '../../harness/support/promised.ts';
 import { keepServiceData } from '../../harness/support/service-files.ts';
 import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
+import { Watchdog } from '../../harness/support/watchdog.ts';
 import { ProcessWorld } from '../../harness/world/process/process-world.ts';
 import { type Follower, LinkProxy } from '../../harness/world/real/link-proxy.ts';
 import { roundTripMs } from '../../harness/world/real/probes.ts';
@@ -80,6 +81,7 @@ export async function startService(
   const users = new Set<number>();
   const { keptIn, name } = run;
   const filesFolder = keptIn === undefined ? undefined : makeTemporaryFolder('umpire-service-');
+  const watchdog = filesFolder === undefined ? undefined : new Watchdog(filesFolder);
   const exits = collectExits(world);
   let broken: string | undefined;
   world.on('broken', (reason) => {
@@ -107,6 +109,7 @@ export async function startService(
         );
     } finally {
       if (filesFolder !== undefined) rmSync(filesFolder, { recursive: true, force: true });
+      watchdog?.close();
     }
   };
   try {

@@ -62,6 +62,7 @@ import { describeUnhandled } from '../../output/places.ts';
 import { type ClusterSpec, heartbeatMsOf } from '../../plan/plan.ts';
 import { SERVICES } from '../../support/service-files.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
+import { Watchdog } from '../../support/watchdog.ts';
 import { BaseWorld, unanswered } from '../shared/base-world.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
 import { modeResultOf } from '../shared/ensemble.ts';
@@ -78,7 +79,6 @@ import { ProcessClient } from './process-client.ts';
 import { type DiskProbe, diskSupport, RealDisks } from './real-disks.ts';
 import type { Done, RealHost, RealServer } from './real-server.ts';
 import { RelayedNetwork } from './relayed-network.ts';
-import { Watchdog } from './watchdog.ts';
 
 export interface RealWorldOptions {
   readonly cluster: ClusterSpec;
@@ -231,9 +231,10 @@ export abstract class RealWorld extends BaseWorld implements World {
   /** The primitives that this kind of world supports. This class has their steps. */
   protected abstract listSupport(): Support;
 
-  /** It kills the processes that are left when the world stops, or when the harness dies. */
+  /** It ends the processes that are left when the world stops. If the harness dies, it also removes a temporary directory. */
   protected watchdog(): Watchdog {
-    this.#watchdog ??= new Watchdog();
+    const isTemporary = this.#options.directory === undefined;
+    this.#watchdog ??= new Watchdog(isTemporary ? this.directory : undefined);
     return this.#watchdog;
   }
 
@@ -317,6 +318,8 @@ export abstract class RealWorld extends BaseWorld implements World {
   *start({ actions = [], externals, filesFolder }: Preparation = {}): Task {
     this.#needsDisks = this.#hasDiskFaults(actions);
     this.#externals = externals;
+    // From now on the directory has files, also before the first node runs.
+    this.watchdog();
     if (filesFolder !== undefined) this.#leaveFilesIn(filesFolder);
     yield* untilCarriedOut((done) => this.#start(done));
   }
@@ -762,6 +765,8 @@ export abstract class RealWorld extends BaseWorld implements World {
     const assertions = join(dirname(server.dataDir), ASSERTIONS);
     this.#assertions.follow(assertions, node);
     const steps = Object.entries(observerOf(this.#options.system, 'logs')?.steps ?? {});
+    // Checkers that read the files of a node need its whole log.
+    if (observerOf(this.#options.system, 'files') !== undefined) server.log.maxBytes = Infinity;
     server.log.onLine = (line) => {
       this.#print(node, line);
       const act = steps.find(([text]) => line.includes(text))?.[1];

@@ -1,14 +1,16 @@
 /**
- * Keeps the output of one server over all its lives: every line goes to a file, and the last lines at
+ * Keeps the output of one server over all its lives: the newest lines are in a file, and the last lines at
  * `warn` or above stay in memory. It also explains the server's exit codes.
  */
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { shortened, withoutColours } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
 import { exitReason, processEnding } from '../../output/last-words.ts';
 import { isDiskFull, MAKE_SPACE } from '../../support/temporary-folder.ts';
 
+const FILE_BYTES = 16_000_000;
+const LEFT_OUT = '… (earlier lines are left out, because the log was too long)\n';
 const KEPT_LINES = 200;
 /** Node.js prints up to ten lines below the message of an uncaught error. */
 const LAST_LINES = 12;
@@ -29,6 +31,8 @@ export class ServerLog {
   /** Newest last, bounded. */
   readonly warnings: string[] = [];
   readonly path: string;
+  /** Of a longer file, the older half is dropped. */
+  maxBytes = FILE_BYTES;
   /** Why the file misses lines. The run proves nothing then: the server may have lacked the same disk. */
   failure: string | undefined;
   /** Called for each line, as soon as the server has written it. */
@@ -39,6 +43,7 @@ export class ServerLog {
   /** The last errors that later lines have displaced, such as the notes of a shutdown. */
   #earlierErrors: string[] = [];
   #warningsSinceExit = 0;
+  #fileBytes = 0;
 
   constructor(path: string) {
     this.path = path;
@@ -47,7 +52,7 @@ export class ServerLog {
   add(line: string): void {
     this.onLine?.(line);
     try {
-      appendFileSync(this.path, `${line}\n`);
+      this.#append(`${line}\n`);
     } catch (error) {
       this.failure ??= isDiskFull(error)
         ? `the disk is full: a server's log cannot be written to ${this.path}. ${MAKE_SPACE}`
@@ -62,6 +67,18 @@ export class ServerLog {
       ...displaced.filter((one) => ERROR_LINE.test(one)),
     ].slice(-ERROR_LINES);
     if (isWorthKeeping(plain)) this.remember(shortened(plain));
+  }
+
+  #append(text: string): void {
+    appendFileSync(this.path, text);
+    this.#fileBytes += Buffer.byteLength(text);
+    if (this.#fileBytes <= this.maxBytes) return;
+    const half = readFileSync(this.path).subarray(-this.maxBytes / 2);
+    // The file begins with a whole line, unless that would leave nothing.
+    const start = half.subarray(0, -1).indexOf('\n') + 1;
+    const kept = Buffer.concat([Buffer.from(LEFT_OUT), half.subarray(start)]);
+    writeFileSync(this.path, kept);
+    this.#fileBytes = kept.length;
   }
 
   remember(line: string): void {

@@ -16,6 +16,7 @@ import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
 import { readLogLines } from '../../support/log-lines.ts';
 import { inheritedVariables } from '../../support/node-variables.ts';
+import type { Watchdog } from '../../support/watchdog.ts';
 import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { ASSERTIONS } from './assertion-files.ts';
@@ -27,7 +28,6 @@ import { probeMode } from './probes.ts';
 import { bringTo, processState, processTree, type RunState } from './process-state.ts';
 import { type ProcessState, type RealServer, TERMINATED_EXIT_CODE } from './real-server.ts';
 import { ServerLog } from './server-log.ts';
-import type { Watchdog } from './watchdog.ts';
 
 export interface ServerProcessOptions {
   readonly node: number;

@@ -8,6 +8,7 @@ import { withoutColours } from '../../../base/plain-text.ts';
 import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import { exitReason, processEnding } from '../../../harness/output/last-words.ts';
 import { inheritedVariables } from '../../../harness/support/node-variables.ts';
+import type { Watchdog } from '../../../harness/support/watchdog.ts';
 import {
   bringTo,
   processState,
@@ -15,7 +16,6 @@ import {
   type RunState,
 } from '../../../harness/world/real/process-state.ts';
 import { ServerLog } from '../../../harness/world/real/server-log.ts';
-import type { Watchdog } from '../../../harness/world/real/watchdog.ts';
 import type { Message } from '../node/message.ts';
 import { parseMessage } from '../protocol/parse-message.ts';
 import { LINE_MAX_BYTES, onLines } from './lines.ts';
@@ -65,7 +65,7 @@ export class NodeProcess implements NodeHost {
     this.#child = child;
     child.stdin.on('error', () => {});
     child.once('spawn', () => {
-      watchdog.add(-(child.pid as number));
+      watchdog.add(child.pid as number);
       done();
     });
     child.once('error', (error) => {
@@ -100,7 +100,7 @@ export class NodeProcess implements NodeHost {
   }
 
   #closed(child: ChildProcess, code: number | null, signal: NodeJS.Signals | null): void {
-    this.#options.watchdog.remove(-(child.pid as number));
+    this.#options.watchdog.remove(child.pid as number);
     if (this.#child === child) this.#child = undefined;
     if (this.#killed.has(child)) return;
     const why = exitReason(processEnding(code, signal), this.lastWords);

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -21,6 +21,18 @@ describe('what a server says', () => {
     for (const line of lines) log.add(line);
     expect(readFileSync(log.path, 'utf8')).toBe(`${lines.join('\n')}\n`);
     expect(log.warnings).toEqual([lines[1], lines[2], lines[3], lines[5]]);
+  });
+
+  test('of a long log, the file keeps the newest whole lines, and says so', () => {
+    const log = new ServerLog(join(folder, 'long.log'));
+    log.maxBytes = 1000;
+    for (let number = 1; number <= 500; number++) log.add(`line ${number} é`);
+    const [first, second, ...rest] = readFileSync(log.path, 'utf8').trimEnd().split('\n');
+    expect(first).toContain('earlier lines are left out');
+    expect(second).toMatch(/^line \d+ é$/);
+    expect(rest.at(-1)).toBe('line 500 é');
+    expect(statSync(log.path).size).toBeLessThanOrEqual(1000);
+    expect(statSync(log.path).size).toBeGreaterThan(450);
   });
 
   test('a signal, a broken invariant and an exception are crashes; a decision to stop is none', () => {
