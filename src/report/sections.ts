@@ -11,6 +11,7 @@ import type { ProtocolView } from '../harness/interfaces/protocol-view.ts';
 import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
 import { explanationOf } from '../harness/judge/failure-groups.ts';
 import { circumstancesOf } from '../harness/judge/finding-text.ts';
+import { hasGeneratedOperations } from '../harness/plan/operations.ts';
 import { clientLabel, formatDuration, formatShare, formatTime } from './format.ts';
 import { escapeText, Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';
@@ -285,10 +286,13 @@ export function environmentSection(input: ReportInput): Html {
     ...Object.entries(result.environment ?? {}),
   ];
   const planText = JSON.stringify(plan, null, 1);
-  const operations = plan.clients.reduce((sum, { ops }) => sum + ops.length, 0);
+  const listed = plan.clients.reduce((sum, { ops }) => sum + ops.length, 0);
+  const operations = hasGeneratedOperations(plan)
+    ? 'generated operations'
+    : counted(listed, 'operation');
   const size =
     plan.behaviour === undefined
-      ? `${counted(plan.clients.length, 'client')}, ${counted(operations, 'operation')}, ${counted(plan.faults.length, 'fault')}`
+      ? `${counted(plan.clients.length, 'client')}, ${operations}, ${counted(plan.faults.length, 'fault')}`
       : counted(plan.behaviour.steps.length, 'step');
   return html`<section id="environment"><h2>Seed, plan and environment</h2>
 <dl class="facts-list">${facts.map(([name, value]) => html`<dt>${name}</dt><dd><code>${value}</code></dd>`)}</dl>

@@ -1,9 +1,9 @@
 /**
- * Describes a workload by async functions of a client library. Its operations are drawn into the plan as data, so that a
- * run can be repeated and made smaller.
+ * Describes a workload by async functions of a client library. Its operations are data, so that a run can be repeated and made
+ * smaller.
  */
 
-import type { Prng } from '../../base/prng.ts';
+import { type Prng, prngStream } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Composed } from '../../checker/compose.ts';
 import { plainValue } from '../../checker/history/plain-value.ts';
@@ -24,7 +24,6 @@ import type {
   Workload,
   WorkloadChecker,
   WorkloadGoal,
-  WorkloadParams,
 } from '../interfaces/workload.ts';
 import { mustSucceed } from '../interfaces/workload-goals.ts';
 import { missedSuccessGoal } from '../judge/answers.ts';
@@ -33,43 +32,29 @@ import { judgeDespiteStall } from '../judge/stalls.ts';
 import { mistakesIn } from '../judge/workload-mistakes.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Assertion } from '../output/assertion-line.ts';
-import type { PlanClient, PlanOperation } from '../plan/plan.ts';
-import { canonicalJson } from '../plan/plan-hash.ts';
+import { plannedKinds } from '../plan/operations.ts';
+import type { PlanOperation } from '../plan/plan.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { checkArgument, type Rule, whole } from '../world/programs/script-arguments.ts';
 import type { CheckedScript } from './checked-names.ts';
 import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
+import {
+  checkedDraft,
+  type Draft,
+  type DrawnClient,
+  drawOperations,
+  type OperationSource,
+  planClients,
+} from './drawn-operations.ts';
 import { withPlace } from './failing-prefix.ts';
 import { isFailedAssertion, runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
 import { type DefinedSystem, type OpaqueWorkload, systemIn } from './opaque.ts';
 import { forbidBroken, thrownAssertion, withAssertions } from './own-assertions.ts';
 import { watchCalls } from './partly-done.ts';
-import {
-  checkMilliseconds,
-  refuseUnknownMembers,
-  requireMembers,
-  withCheckedChance,
-} from './required-members.ts';
+import { checkMilliseconds, refuseUnknownMembers, requireMembers } from './required-members.ts';
 import { judgeBothWays, staysVoid } from './void-answers.ts';
-
-/** An operation as it is drawn. It is stored as JSON. */
-export interface Draft {
-  /** Name of the function in `operations`. */
-  readonly f: string;
-  /** Operations on different keys are judged separately. */
-  readonly key?: string;
-  readonly value?: unknown;
-}
-
-/** The client for which an operation is drawn. */
-export interface DrawnClient {
-  /** Counted from 0. */
-  readonly client: number;
-  /** The node that it belongs to, counted from 1. */
-  readonly node: number;
-}
 
 /** Judges the operations of a run, such as `checkSetFull`. */
 export type CheckOperations = (
@@ -196,11 +181,6 @@ const DEFAULT_TIMEOUT_MS = 5000;
 const DEFAULT_QUIET_MS = 2000;
 const DEFAULT_PAUSE_MS = 20;
 const DEFAULT_SUCCESS_PERCENT = 5;
-/**
- * Without pauses a client has one operation for each millisecond of the run. A fast client may be ahead by so many. Then
- * it waits, because its operations must last until the faults are over.
- */
-const UNPACED_OPERATIONS = 2000;
 
 /**
  * Describes a workload: how its operations are drawn, how a client performs them, and what judges them.
@@ -327,26 +307,12 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   const operations = (definition.operations ?? {}) as unknown as Readonly<
     Record<string, (client: Client, operation: Draft) => unknown>
   >;
-  const draw = (params: WorkloadParams): readonly PlanClient[] =>
-    Array.from({ length: params.concurrency }, (_, id) => {
-      const nodes = nodesTaking('clients', system, params.nodes);
-      const client = { client: id, node: nodes[id % nodes.length] as number };
-      const prng = withCheckedChance(params.prng(`client/${id}`));
-      const length = Math.ceil((params.timeLimitMs * 1.1) / Math.max(1, pauseMs));
-      const ops = Array.from({ length }, (_each, index): PlanOperation => {
-        const number = index * params.concurrency + id + 1;
-        const time =
-          pauseMs < 1 && index >= UNPACED_OPERATIONS
-            ? { at: index - UNPACED_OPERATIONS }
-            : { after: prng.int(0, 2 * pauseMs) };
-        return {
-          id: `c${id}-${index}`,
-          ...time,
-          ...checkedDraft('its result', definition.draw(prng, number, client)),
-        };
-      });
-      return { id, ops };
-    });
+  const source: OperationSource = {
+    name,
+    pauseMs,
+    draw: (random, id, client) => definition.draw(random, id, client),
+    clientNodes: (nodes) => nodesTaking('clients', system, nodes),
+  };
   const goals: WorkloadGoal[] = [
     mustSucceed(...Object.keys(operations)),
     {
@@ -363,15 +329,16 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     title: `${system.name}: ${name}`,
     system,
     plan(params) {
-      // A mistake in `kind` must not be reported as one of `draw`.
-      nodesTaking('clients', system, params.nodes);
-      const clients = drawnTwice(name, () => draw(params));
+      const clients = planClients(source, params);
       if (forwards) return { clients, workloadParams: {} };
-      for (const { ops } of clients)
-        for (const { f } of ops) checkName(name, f, operations, 'draw');
+      for (const f of plannedKinds({ clients })) checkName(name, f, operations, 'draw');
       for (const { f } of final) checkName(name, f, operations, 'final');
       for (const f of mayHang ?? []) checkName(name, f, operations, 'mayHang');
       return { clients, workloadParams: {} };
+    },
+    clients: {
+      generate: ({ seed, cluster: { nodes } }, id, generated) =>
+        drawOperations(source, id, generated, { nodes, prng: (label) => prngStream(seed, label) }),
     },
     script: definition.script,
     ...(setup !== undefined && {
@@ -537,74 +504,6 @@ function inModel<T>(evidence: Evidence, search: () => T): T {
   );
   assertionsOfChecks(evidence).push(...found);
   return result;
-}
-
-/** Stands between the two drafts of a plan, so that a clock has moved. */
-const BETWEEN_MS = 3;
-
-function drawnTwice(name: string, draw: () => readonly PlanClient[]): readonly PlanClient[] {
-  let first: readonly PlanClient[];
-  try {
-    const found: Assertion[] = [];
-    first = withAssertions(found, draw);
-    forbidBroken(found);
-    for (const { ops } of first) for (const { value } of ops) requirePlanned(value);
-  } catch (error) {
-    throw new HarnessError(
-      'draw-failed',
-      `draw() of the workload ${name} failed`,
-      'fix that function',
-      messageOf(error),
-    );
-  }
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BETWEEN_MS);
-  const second = draw();
-  for (const [index, { ops }] of first.entries()) {
-    // This is many times faster than the comparison that ignores the order of keys.
-    if (JSON.stringify(ops) === JSON.stringify(second[index]?.ops)) continue;
-    for (const [place, op] of ops.entries()) {
-      const [one, other] = [op, second[index]?.ops[place]].map(canonicalJson);
-      if (one === other) continue;
-      throw new HarnessError(
-        'draw-not-repeatable',
-        `draw() of the workload ${name} gives other operations when it is asked again`,
-        'Use its arguments `random` and `id` only: no Math.random, no clock, and no variable that it changes.',
-        `First ${one}, then ${other}.`,
-      );
-    }
-  }
-  return first;
-}
-
-const DRAFT_MEMBERS = ['f', 'key', 'value'];
-/** A stored plan has these beside them, so users may copy them from there. */
-const TIMING_MEMBERS = ['at', 'after', 'limitMs'];
-
-function checkedDraft(subject: string, draft: Draft): Draft {
-  checkArgument(subject, draft, [
-    'an object with the name of an operation in `f`',
-    (one) => typeof field(one, 'f') === 'string',
-  ]);
-  const other = Object.keys(draft).find(
-    (name) => !DRAFT_MEMBERS.includes(name) && field(draft, name) !== undefined,
-  );
-  if (other === undefined) return draft;
-  const advice = TIMING_MEMBERS.includes(other)
-    ? 'Use `pauseMs` and `timeoutMs` of the workload'
-    : 'Put it into `value`';
-  throw new TypeError(
-    `${subject} has the member \`${other}\`, but an operation gets only \`f\`, \`key\` and \`value\`. ${advice}`,
-  );
-}
-
-/** A plan is plain JSON. A replay would send another value in place of these. */
-function requirePlanned(value: unknown): void {
-  if (typeof value === 'bigint' || value instanceof Set || value instanceof Map) {
-    throw new TypeError(
-      `a plan cannot hold a ${value.constructor.name}: draw a text or a list, and convert it in the operation`,
-    );
-  }
-  if (typeof value === 'object' && value !== null) Object.values(value).forEach(requirePlanned);
 }
 
 function checkName(

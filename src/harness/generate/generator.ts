@@ -14,7 +14,12 @@ import { askedRolesOf, reportsRoles } from '../interfaces/roles.ts';
 import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
 import type { System } from '../interfaces/system.ts';
-import { hasTrialReads, type Workload, type WorkloadParams } from '../interfaces/workload.ts';
+import {
+  hasTrialReads,
+  operationsOf,
+  type Workload,
+  type WorkloadParams,
+} from '../interfaces/workload.ts';
 import type { WorldName } from '../interfaces/world.ts';
 import { faultKindsOf, laneOf, lanes, leavesAlive } from '../nemesis/faults.ts';
 import {
@@ -24,6 +29,7 @@ import {
   waitsForSystem,
   withLongFaults,
 } from '../nemesis/long-faults.ts';
+import { operationCountOf } from '../plan/operations.ts';
 import {
   type ClusterSpec,
   type FaultTarget,
@@ -38,7 +44,12 @@ import {
   type SimulationKnobs,
 } from '../plan/plan.ts';
 import { drawPhases } from './phases.ts';
-import { checkOperations, type PlannedScript, planScript } from './script.ts';
+import {
+  checkOperations,
+  type PlannedScript,
+  planScript,
+  withAwaitedOperations,
+} from './script.ts';
 import { sparingNodes } from './spare-nodes.ts';
 
 /** The options of `generatePlan`. */
@@ -153,12 +164,22 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   // Enough operations for faults that had to wait, and for the recovery.
   const opsForMs = Math.ceil((timeLimitMs * 1.5) / calm) + 4000 + reserveMs;
   const params = { concurrency, nodes, timeLimitMs: opsForMs, prng: stream };
-  const { clients: busy, workloadParams: drawnParams } = operationsOf(workload, params);
+  const { clients: busy, workloadParams: drawnParams } = clientsOf(workload, params);
   const drawn = {
     clients: calm === 1 ? busy : busy.map((client) => calmed(client, calm)),
     workloadParams: drawnParams,
   };
-  const { clients, workloadParams } = { ...drawn, ...scenario?.operations?.(drawn, draw) };
+  const { clients: described, workloadParams } = {
+    ...drawn,
+    ...scenario?.operations?.(drawn, draw),
+  };
+  const clients = described.map((client) =>
+    withAwaitedOperations(
+      client,
+      faults,
+      operationsOf({ seed, cluster }, client, asWorkload(workload) ?? {}),
+    ),
+  );
   checkOperations(faults, clients);
   const plan = withoutUndefined<Plan>({
     v: PLAN_VERSION,
@@ -206,7 +227,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
 }
 
 /** Only a workload has clients. The scenario has the behaviour of a lockstep run, or the name of a search. */
-function operationsOf(runnable: Runnable, params: WorkloadParams): ReturnType<Workload['plan']> {
+function clientsOf(runnable: Runnable, params: WorkloadParams): ReturnType<Workload['plan']> {
   return asWorkload(runnable)?.plan(params) ?? { clients: [], workloadParams: {} };
 }
 
@@ -332,8 +353,8 @@ function progressLimitOf({ workload, failoverMs }: PlanOptions): number | undefi
 function meanPauseMs({ workload, seed, concurrency, nodes }: PlanOptions): number {
   const timeLimitMs = 2000;
   const prng = (label: string): Prng => prngStream(seed, label);
-  const { clients } = operationsOf(workload, { concurrency, nodes, timeLimitMs, prng });
-  return timeLimitMs / Math.min(...clients.map(({ ops }) => ops.length));
+  const { clients } = clientsOf(workload, { concurrency, nodes, timeLimitMs, prng });
+  return timeLimitMs / Math.min(...clients.map(operationCountOf));
 }
 
 function calmed({ ops, ...client }: PlanClient, calm: number): PlanClient {

@@ -12,7 +12,7 @@ import {
 } from '../interfaces/fault-kind.ts';
 import type { ScriptStep, ScriptTarget } from '../interfaces/script-step.ts';
 import { type FaultKinds, injects, laneOf } from '../nemesis/faults.ts';
-import type { FaultTarget, Plan, PlanFault } from '../plan/plan.ts';
+import type { FaultTarget, Plan, PlanClient, PlanFault, PlanOperation } from '../plan/plan.ts';
 import { HarnessError } from '../support/harness-error.ts';
 
 /** The step that cuts all links between these groups of nodes. */
@@ -84,6 +84,18 @@ function asTimed(planned: PlanFault, index: number): PlanFault {
   return { ...fault, id: `f${index + 1}` };
 }
 
+/** The plan lists the generated operations of a client up to the last one that a fault waits for. `all` has all of them. */
+export function withAwaitedOperations(
+  client: PlanClient,
+  faults: readonly PlanFault[],
+  all: Iterable<PlanOperation>,
+): PlanClient {
+  const awaited = new Set(faults.flatMap(({ during }) => during ?? []));
+  if (client.generated === undefined || awaited.size === 0) return client;
+  const ops = [...all];
+  return { ...client, ops: ops.slice(0, ops.findLastIndex(({ id }) => awaited.has(id)) + 1) };
+}
+
 /** Throws HarnessError if a fault waits for an operation that no client has. */
 export function checkOperations(faults: readonly PlanFault[], clients: Plan['clients']): void {
   for (const { kind, during } of faults) {
@@ -92,7 +104,7 @@ export function checkOperations(faults: readonly PlanFault[], clients: Plan['cli
     throw mistake(
       `the step ${kind} of the script`,
       `has \`withOperation\` ${JSON.stringify(during)}, but no client has this operation`,
-      `Write the id of an operation, such as ${clients[0]?.ops[0]?.id}.`,
+      `Write the id of an operation, such as ${clients[0]?.ops[0]?.id ?? 'c0-0'}.`,
     );
   }
 }

@@ -1,5 +1,6 @@
 /** Builds and reads the list of a workload's goals. */
 
+import { plannedKinds } from '../plan/operations.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Evidence } from './evidence.ts';
 import type { Goal } from './result.ts';
@@ -30,8 +31,7 @@ export function goalsOfKind<Kind extends WorkloadGoal['kind']>(
 export function requiredKinds(runnable: Runnable, plan?: Plan): readonly string[] {
   const named = goalsOfKind(runnable, 'success').flatMap(({ operations }) => operations);
   if (plan === undefined || goalsOfKind(runnable, 'planned-success').length === 0) return named;
-  const planned = plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f));
-  return [...new Set([...named, ...planned])];
+  return [...new Set([...named, ...plannedKinds(plan)])];
 }
 
 export function derivedGoals(runnable: Runnable, evidence: Evidence): readonly Goal[] {

@@ -1,11 +1,12 @@
 /** A workload: the operations of clients, and the checkers that check their history. */
 
+import { required } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program } from '../../program/program.ts';
 import type { Assertion } from '../output/assertion-line.ts';
-import type { Plan, PlanOperation } from '../plan/plan.ts';
+import type { GeneratedOperations, Plan, PlanClient, PlanOperation } from '../plan/plan.ts';
 import type { Evidence } from './evidence.ts';
 import type { Goal } from './result.ts';
 import type { ScriptStep } from './script-step.ts';
@@ -37,6 +38,12 @@ export interface Workload {
 
 /** Functions that replace what a client does around each operation by default. */
 export interface ClientHooks {
+  /** Generates all operations of a client whose plan only describes them. */
+  generate?(
+    plan: Pick<Plan, 'seed' | 'cluster'>,
+    client: number,
+    generated: GeneratedOperations,
+  ): Iterable<PlanOperation>;
   /** Creates the services that respond to `external` calls, by name. Each run gets new services. */
   services?(): ReadonlyMap<string, Service>;
   /** Runs before the operation. If the time is over first, the operation certainly had no effect. Default: waits for a connection. */
@@ -167,6 +174,23 @@ export interface OperationContext {
   readonly beginCall?: (() => () => void) | undefined;
   /** Reports an assertion that the operation has thrown, also after its timeout. */
   readonly assertionFailed?: ((assertion: Assertion) => void) | undefined;
+}
+
+/** The operations that the plan lists for a client, and then the generated ones. */
+export function* operationsOf(
+  plan: Pick<Plan, 'seed' | 'cluster'>,
+  { id, ops, generated }: PlanClient,
+  { clients }: Pick<Workload, 'clients'>,
+): Generator<PlanOperation, void> {
+  yield* ops;
+  if (generated === undefined) return;
+  let index = 0;
+  for (const operation of required(
+    clients?.generate?.(plan, id, generated),
+    'a generator of operations',
+  )) {
+    if (index++ >= ops.length) yield operation;
+  }
 }
 
 /** These operations change nothing, so they can be repeated, and their success is no acknowledgement. */

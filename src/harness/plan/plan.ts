@@ -1,6 +1,6 @@
 /**
- * A plan is a run as data, fully expanded so that it can be replayed, shrunk and compared. Nothing in a
- * run depends on anything else but the plan (in simulation) and the world (elsewhere).
+ * A plan is a run as data, so that it can be replayed, shrunk and compared. A simulated run depends only on its plan and on the
+ * code of the system and the workload.
  */
 
 import * as z from 'zod';
@@ -21,11 +21,27 @@ export interface PlanOperation {
   readonly value?: unknown;
 }
 
+/** Describes operations that the workload generates from the seed while the run needs them. */
+export interface GeneratedOperations {
+  /** The client has this many at most, including those in its `ops`. */
+  readonly count: number;
+  /** The number of clients with which the plan was generated. It keeps the ids of their operations apart. */
+  readonly clients: number;
+  /** The mean pause before an operation. */
+  readonly pauseMs: number;
+  /** The names that occur in a sample of the first operations. */
+  readonly kinds: readonly string[];
+  /** The hash of that sample. Through it, a change of the generator changes the hash of the plan. */
+  readonly sampleHash: string;
+}
+
 export interface PlanClient {
   readonly id: number;
   /** The only node that it can reach, as in a site with one node. Default: all nodes. */
   readonly node?: number;
   readonly ops: readonly PlanOperation[];
+  /** Present if `ops` lists only the first operations, or none. */
+  readonly generated?: GeneratedOperations;
 }
 
 const picks = [
@@ -303,6 +319,13 @@ const planSchema = object<Plan>({
           value: z.unknown().optional(),
         }),
       ),
+      generated: object<GeneratedOperations>({
+        count,
+        clients: count,
+        pauseMs: millis,
+        kinds: z.array(z.string()),
+        sampleHash: z.string(),
+      }).optional(),
     }),
   ),
   faults: z.array(

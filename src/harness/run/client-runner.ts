@@ -44,6 +44,8 @@ export interface RunnerOptions {
   /** Nanoseconds on the world's clock to which `at` refers. */
   readonly startNs: number;
   readonly firstProcess: number;
+  /** The operations that `work` runs. */
+  readonly operations?: Iterator<PlanOperation, void>;
   /** Default: that of the plan. */
   readonly sessionTimeoutMs?: number | undefined;
   /** Default: the pauses of the plan. */
@@ -80,7 +82,8 @@ export class ClientRunner {
   /** The begin of the first operation since the last answer to this client. */
   #silentNs: number | undefined;
   #owedMs = 0;
-  #nextOp = 0;
+  /** This operation was taken from `operations`, and has not begun. */
+  #next: PlanOperation | undefined;
   /** The operation that is under way. */
   #pending: { readonly sinceNs: number; readonly givenUp: Signal } | undefined;
   /** Operations with `at` come so much later, so that the client does not hurry after it was slowed down. */
@@ -124,18 +127,34 @@ export class ClientRunner {
   }
 
   /** Continues with the operations of its plan until there are none left, or until `isOver`. The session stays open. */
-  *work(ops: readonly PlanOperation[], isOver: () => boolean): Task {
+  *work(isOver: () => boolean): Task {
     const { world, workload } = this.#run;
-    for (let op = ops[this.#nextOp]; op !== undefined && !isOver(); op = ops[this.#nextOp]) {
+    for (let op = this.#peek(); op !== undefined && !isOver(); op = this.#peek()) {
       yield* sleep(world, this.#pauseBeforeMs(op));
       if (isOver()) return;
       const depth = this.#options.pace?.isBurst() === true ? (workload.limits?.pipeline ?? 1) : 1;
-      const batch = ops.slice(this.#nextOp, this.#nextOp + depth);
-      this.#nextOp += batch.length;
+      const batch = this.#take(depth);
       // The pauses of the other operations are saved up, so that the plan lasts.
       for (const other of batch.slice(1)) this.#owedMs += other.after ?? 0;
       yield* batch.length === 1 ? this.runOne(op) : all(batch.map((one) => this.runOne(one)));
     }
+  }
+
+  #peek(): PlanOperation | undefined {
+    this.#next ??= this.#options.operations?.next().value ?? undefined;
+    return this.#next;
+  }
+
+  /** Returns fewer operations if the client has no more. */
+  #take(count: number): PlanOperation[] {
+    const taken: PlanOperation[] = [];
+    while (taken.length < count) {
+      const op = this.#peek();
+      if (op === undefined) break;
+      taken.push(op);
+      this.#next = undefined;
+    }
+    return taken;
   }
 
   #pauseBeforeMs({ at, after = 0 }: PlanOperation): number {

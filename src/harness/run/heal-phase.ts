@@ -1,10 +1,10 @@
 /** After the workload phase all faults are healed. The system then has to serve the same clients again. */
 
-import { required } from '../../base/assert.ts';
 import { all, sleep, type Task } from '../../base/task.ts';
 import { mayBeMisdescribed } from '../interfaces/system.ts';
 import { requiredKinds } from '../interfaces/workload-goals.ts';
 import { failureOf } from '../interfaces/world-error.ts';
+import { plannedKinds } from '../plan/operations.ts';
 import type { Run } from './run.ts';
 import { requireServing } from './serving.ts';
 
@@ -64,11 +64,7 @@ export function* recover(run: Run): Task {
 
   // While the clock of the plan is stopped, the clients slow down, so that their operations last.
   const resumeClock = progress && nemesis.clock.stop('answers after the last heal');
-  yield* all(
-    run.runners.map((runner, index) =>
-      runner.work(required(plan.clients[index], 'the plan of a client').ops, isOver),
-    ),
-  );
+  yield* all(run.runners.map((runner) => runner.work(isOver)));
   // A call may be open when the clients have no operations left.
   while (isPending()) yield* sleep(world, PENDING_POLL_MS);
   resumeClock?.();
@@ -76,7 +72,7 @@ export function* recover(run: Run): Task {
 
 /** In a test file, a kind that has never succeeded may be a mistake in its description. */
 function kindsToRecover({ plan, workload, recorder }: Run): readonly string[] {
-  const planned = new Set(plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f)));
+  const planned = plannedKinds(plan);
   const isTrusted = (f: string): boolean =>
     !mayBeMisdescribed(workload.system) || recorder.hasSucceeded(f, 0);
   return requiredKinds(workload, plan).filter((f) => planned.has(f) && isTrusted(f));

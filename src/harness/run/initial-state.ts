@@ -7,7 +7,7 @@ import { sleep, type Task } from '../../base/task.ts';
 import { INITIAL_ID } from '../../checker/input/initial-state.ts';
 import type { Ending } from '../history/outcome.ts';
 import { usesLibrary } from '../interfaces/client-driver.ts';
-import { isReading } from '../interfaces/workload.ts';
+import { isReading, operationsOf } from '../interfaces/workload.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import type { RunContext } from './client-runner.ts';
 import { readEverywhere, TRIAL_CLIENT_ID, type Trial } from './trial-reads.ts';
@@ -50,7 +50,10 @@ export function* readInitialState(run: RunContext, nodes: readonly number[]): Ta
 function distinctReads({ plan, workload }: RunContext): PlanOperation[] {
   const finals = workload.final?.operations(plan.workloadParams) ?? [];
   const reads = new Map<string, PlanOperation>();
-  for (const ops of [finals, ...plan.clients.map((client) => client.ops)]) {
+  for (const ops of [
+    finals,
+    ...plan.clients.map((client) => operationsOf(plan, client, workload)),
+  ]) {
     for (const { f, key, value } of ops) {
       if (!isReading(f) || (value ?? null) !== null || reads.has(`${f} ${key}`)) continue;
       const id = `${INITIAL_ID}${reads.size + 1}`;

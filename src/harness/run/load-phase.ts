@@ -4,6 +4,7 @@ import { all, sleep, type Task } from '../../base/task.ts';
 import { isAboutWrite } from '../../checker/findings.ts';
 import { observerOf } from '../interfaces/observer.ts';
 import { reportsRoles } from '../interfaces/roles.ts';
+import { operationsOf } from '../interfaces/workload.ts';
 import { headlineOf } from '../judge/finding-text.ts';
 import type { PlanClient } from '../plan/plan.ts';
 import { modesByNode, probeModes } from '../world/shared/ensemble.ts';
@@ -40,16 +41,18 @@ export function* applyLoad(run: Run): Task {
     const lastNs = Math.max(endNs, nemesis.bound.progressNs) + MAX_OVERTIME_MS * 1e6;
     return nowNs >= lastNs || (nowNs >= endNs && !nemesis.hasMore && !nemesis.hasUnfinished);
   };
-  function* work({ id, node, ops }: PlanClient, index: number): Task {
+  function* work(client: PlanClient, index: number): Task {
+    const { id, node } = client;
     const runner = new ClientRunner(run, {
       id,
       servers: node === undefined ? run.clientNodes : [node],
       startNs,
       firstProcess: index,
+      operations: operationsOf(plan, client, run.workload),
       pace: paceOf(world, nemesis, () => run.isHealing, progress !== undefined),
     });
     run.runners.push(runner);
-    yield* runner.work(ops, isOver);
+    yield* runner.work(isOver);
   }
   if (plan.clients.length === 0) yield* sleep(world, plan.knobs.timeLimitMs);
   else yield* all(plan.clients.map(work));

@@ -4,7 +4,7 @@
  */
 import { required } from '../../base/assert.ts';
 import { Signal, type Task } from '../../base/task.ts';
-import { isReading } from '../interfaces/workload.ts';
+import { isReading, operationsOf } from '../interfaces/workload.ts';
 import type { Isolation, Nemesis } from '../nemesis/nemesis.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
@@ -36,7 +36,10 @@ export function* visitOldLeaders(
 ): Task<never> {
   const { plan, world, recorder } = run;
   // A read can be repeated. Any other operation may have a value that must stay unique.
-  const reads = plan.clients.flatMap(({ ops }) => ops.filter(({ f }) => isReading(f)));
+  const reads: PlanOperation[] = [];
+  for (const client of plan.clients) {
+    for (const op of operationsOf(plan, client, run.workload)) if (isReading(op.f)) reads.push(op);
+  }
   const firstId = 1 + Math.max(...plan.clients.map(({ id }) => id));
   const freeIds = Array.from({ length: VISITORS_MAX }, (_, index) => firstId + index);
   /** Each has the function that reports its arrival. */

@@ -29,10 +29,15 @@ export function checkRunnable(plan: Plan, workload: Runnable): void {
     if (node === undefined || (node >= 1 && node <= nodes)) return;
     throw planMistake(place, `There is no node ${node}: the nodes are 1 to ${nodes}.`);
   };
-  for (const { id, node, ops } of plan.clients) {
+  for (const { id, node, ops, generated } of plan.clients) {
     checkNode(`client ${id}`, node);
     // The checks above have refused the clients of a lockstep run or a search.
     assert(workload.kind === undefined, 'Only a workload has clients.');
+    if (generated !== undefined && workload.clients?.generate === undefined)
+      throw planMistake(
+        `client ${id}`,
+        `The workload ${workload.name} needs a list of operations.`,
+      );
     for (const operation of ops) checkOperation(operation, id, plan, workload);
   }
   const faultKinds = faultKindsOf(workload.system);

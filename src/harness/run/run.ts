@@ -20,6 +20,7 @@ import { Nemesis } from '../nemesis/nemesis.ts';
 import type { TimedOutput } from '../output/timed-output.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording/recording.ts';
+import { HarnessError } from '../support/harness-error.ts';
 import { collectExits, collectOutput } from '../world/shared/listeners.ts';
 import { assertionNotes, type NoteAssertion } from './assertion-notes.ts';
 import type { ClientRunner } from './client-runner.ts';
@@ -165,7 +166,9 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   /** Ends the run because of an error that nothing has expected. */
   fail(error: unknown): void {
     const text = error instanceof Error ? (error.stack ?? error.message) : messageOf(error);
-    this.problem(`the harness failed: ${text}`);
+    // An error that knows its cause is about the test or the host, so the stack would not help.
+    const isExplained = error instanceof HarnessError && error.why !== undefined;
+    this.problem(isExplained ? `${error.message}: ${error.why}` : `the harness failed: ${text}`);
     this.aborted.fire();
   }
 

@@ -8,7 +8,8 @@ import type { CheckResult } from '../../checker/verdict.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
 import { hasTrialReads } from '../interfaces/workload.ts';
-import type { Plan, PlanOperation } from '../plan/plan.ts';
+import { plannedKinds } from '../plan/operations.ts';
+import type { PlanOperation } from '../plan/plan.ts';
 import { CLOSE_TIMEOUT_MS, ClientRunner, type RunContext } from './client-runner.ts';
 
 export const TRIAL_CLIENT_ID = 2000;
@@ -54,9 +55,6 @@ export function patienceMsOf(withinMs: number, violations: readonly CheckResult[
   return isCertain ? Math.min(withinMs, CERTAIN_MS) : withinMs;
 }
 
-const isDrawn = ({ clients }: Plan, f: string | undefined): boolean =>
-  clients.some(({ ops }) => ops.some((op) => op.f === f));
-
 export function* readEverywhere(
   run: RunContext,
   nodes: readonly number[],
@@ -70,7 +68,8 @@ export function* readEverywhere(
     progress: undefined,
     // An assertion in a read that only runs at the end may be about data that is still on its way.
     assertionFailed: (node, { entry = -1, ...assertion }) => {
-      if (isDrawn(run.plan, recorder.entries[entry]?.f)) run.assertionFailed?.(node, assertion);
+      const f = recorder.entries[entry]?.f;
+      if (f !== undefined && plannedKinds(run.plan).has(f)) run.assertionFailed?.(node, assertion);
     },
     recorder,
   };

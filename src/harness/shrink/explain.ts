@@ -6,6 +6,7 @@
 import type { Certainty, Likelihood, RunResult } from '../interfaces/result.ts';
 import type { Lockstep } from '../interfaces/runnable.ts';
 import type { Fork } from '../plan/fork.ts';
+import { operationCountOf } from '../plan/operations.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planHash } from '../plan/plan-hash.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -83,7 +84,8 @@ export function shrinkAndExplain(
   };
   const mayShrink = (isUrgent: boolean): boolean => {
     const keptMs = Math.min(likelihoodMs, EXPLAINING_RUNS * smallest.result.durationMs);
-    const isSlow = known.plan.clients.flatMap(({ ops }) => ops).length > MANY_OPERATIONS;
+    const operations = known.plan.clients.reduce((sum, one) => sum + operationCountOf(one), 0);
+    const isSlow = operations > MANY_OPERATIONS;
     return Date.now() < endMs - (isUrgent || isSlow ? keptMs / 2 : keptMs);
   };
   const firstRun = { result: first, history: smallest.recording.history };

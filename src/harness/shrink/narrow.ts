@@ -183,6 +183,8 @@ function movedPhase(phase: PlanPhase, at: number, leadMs: number, scale: number)
 }
 
 function withOperationsUntil(client: PlanClient, endMs: number): PlanClient {
+  // Generated operations take no room in the plan.
+  if (client.generated !== undefined) return client;
   let dueMs = 0;
   const ops = client.ops.filter(({ at, after = 0 }) => {
     dueMs = at ?? dueMs + after;

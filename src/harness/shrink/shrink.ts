@@ -11,12 +11,20 @@ import { required } from '../../base/assert.ts';
 import { deltaDebug } from '../../base/delta-debug.ts';
 import { property } from '../../base/properties.ts';
 import { violationsIn } from '../../checker/findings.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FaultRecord, RunResult } from '../interfaces/result.ts';
 import type { Lockstep } from '../interfaces/runnable.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
-import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanOperation } from '../plan/plan.ts';
+import { hasGeneratedOperations } from '../plan/operations.ts';
+import {
+  ACKNOWLEDGED,
+  type Plan,
+  type PlanClient,
+  type PlanFault,
+  type PlanOperation,
+} from '../plan/plan.ts';
 import { type Candidates, type FailedRun, narrow, type Smallest } from './narrow.ts';
 
 /** The part of a result that must stay the same, so that shrinking does not end at another bug. */
@@ -157,26 +165,45 @@ function* endEarlier(smallest: Smallest): Candidates {
   }
 }
 
-/** What the run did until it failed. Each operation begins when it began then, also when others are left out. */
-function upToViolation(plan: Plan, { result, history }: FailedRun, marginMs: number): Plan {
+/** Returns a function that converts a time of the history to milliseconds since the start of the workload phase. */
+function workloadClockOf(history: FailedRun['history']): (time: number) => number {
   // A run that fails in its setup has no workload phase.
   const startNs = history.find(({ f, value }) => f === 'phase' && value === 'workload')?.time ?? 0;
-  const sinceStartMs = (time: number): number => Math.max(0, (time - startNs) / 1e6);
+  return (time) => Math.max(0, (time - startNs) / 1e6);
+}
+
+/** Lists the operations that began before `endMs`, each with the time at which it did. Only the history has the generated ones. */
+function clientsAsTheyRan(plan: Plan, history: FailedRun['history'], endMs: number): PlanClient[] {
+  const sinceStartMs = workloadClockOf(history);
+  const begun = history.filter(({ type, time }) => type === 'invoke' && sinceStartMs(time) < endMs);
+  const begunMs = new Map(begun.map(({ op, time }) => [op, sinceStartMs(time)]));
+  return plan.clients.map(({ generated, ...client }) => {
+    const own = begun.filter((entry) => entry.client === client.id);
+    const all = generated === undefined ? client.ops : own.map(operationIn);
+    const ops = all.flatMap(({ after: _, ...untimed }) => {
+      const at = begunMs.get(untimed.id);
+      return at === undefined ? [] : [{ ...untimed, at }];
+    });
+    return { ...client, ops };
+  });
+}
+
+function operationIn({ op, f, key, value }: HistoryEntry): PlanOperation {
+  const id = required(op, 'the id of an operation');
+  return {
+    id,
+    f,
+    ...(key !== undefined && { key: key as string }),
+    ...(value !== undefined && { value }),
+  };
+}
+
+/** What the run did until it failed. Each operation begins when it began then, also when others are left out. */
+function upToViolation(plan: Plan, { result, history }: FailedRun, marginMs: number): Plan {
+  const sinceStartMs = workloadClockOf(history);
   const failedAt = violationsIn(result.checks)[0]?.anomaly?.time;
   const endMs = failedAt === undefined ? Infinity : sinceStartMs(failedAt) + marginMs;
-  const begun = new Map<string, number>();
-  for (const { type, op, time } of history) {
-    const at = sinceStartMs(time);
-    if (type === 'invoke' && op !== undefined && at < endMs) begun.set(op, at);
-  }
-  const clients = plan.clients.map((client) => ({
-    ...client,
-    ops: client.ops.flatMap((op) => {
-      const at = begun.get(op.id);
-      const { after: _, ...untimed } = op;
-      return at === undefined ? [] : [{ ...untimed, at }];
-    }),
-  }));
+  const clients = clientsAsTheyRan(plan, history, endMs);
   const requested = new Map(result.faults.map((fault) => [fault.id, fault.requested] as const));
   const faults = plan.faults.filter(({ id }) => {
     return sinceStartMs(requested.get(id) ?? Infinity) < endMs;
@@ -235,6 +262,10 @@ interface Begun {
 }
 
 function* leaveOutOperations(smallest: Smallest): Candidates {
+  if (hasGeneratedOperations(smallest.plan)) {
+    const listed = clientsAsTheyRan(smallest.plan, smallest.run.history, Infinity);
+    if (!(yield [{ ...smallest.plan, clients: listed }])) return;
+  }
   const { clients } = smallest.plan;
   const all = clients
     .flatMap(({ id, ops }) => ops.map((op): Begun => ({ client: id, op })))

@@ -10,6 +10,7 @@ import type { WorkloadGoal } from '../../harness/interfaces/workload.ts';
 import { mustSucceed, requiredKinds } from '../../harness/interfaces/workload-goals.ts';
 import { operationGoal } from '../../harness/judge/goals.ts';
 import { type Judgement, judge } from '../../harness/judge/judge.ts';
+import { plannedKinds } from '../../harness/plan/operations.ts';
 import type { StoredRun } from '../stored/stored-run.ts';
 import { unjudgedFinding } from '../summary/unjudged.ts';
 import { TimeBudget } from './time-budget.ts';
@@ -24,7 +25,7 @@ export function judgeAgain(
   budgetMs: number,
 ): Judgement {
   const mayLack = result.verdict === 'pass' && !isThisVersion(result.umpireVersion);
-  const planned = new Set(plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f)));
+  const planned = plannedKinds(plan);
   const isRequired = (f: string): boolean =>
     !mayLack || planned.has(f) || result.goals.some(({ name }) => name === operationGoal(f));
   const unjudged = new Map<string, string>(

@@ -2,6 +2,7 @@
 
 import { counted } from '../../base/counted.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
+import { hasGeneratedOperations, operationCountOf } from '../../harness/plan/operations.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import type { ShrinkResult } from '../../harness/shrink/shrink.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
@@ -22,11 +23,12 @@ export function sizeOf({ clients, faults, behaviour, search }: Plan, result?: Ru
   if (search?.path !== undefined) return '1 case';
   if (search !== undefined) return search.cases ? counted(search.cases, 'case') : 'all cases';
   if (behaviour !== undefined) return counted(behaviour.steps.length, 'step');
-  const planned = clients.reduce((sum, { ops }) => sum + ops.length, 0);
+  const planned = clients.reduce((sum, client) => sum + operationCountOf(client), 0);
   const ended =
     result &&
     Object.values(result.counts).reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
   const injected = Math.min(faults.length, result?.faults.length ?? Infinity);
+  if (ended === undefined && hasGeneratedOperations({ clients })) return counted(injected, 'fault');
   return `${counted(injected, 'fault')} and ${counted(Math.min(planned, ended ?? planned), 'operation')}`;
 }
 

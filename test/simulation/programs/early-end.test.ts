@@ -53,3 +53,12 @@ test('each kind of anomaly is counted, and the checker says what it checks', asy
     /which checks that each element .*; it found \d+ × element-twice, 1 × element-lost/,
   );
 });
+
+test('a draw function that fails during the run is named, and is no violation', async () => {
+  const { verdict, sentence } = await runOf('draw-fails', ['pause'], {
+    ...SHORT,
+    timeLimitMs: 20_000,
+  });
+  expect(verdict).toBe('harness-error');
+  expect(sentence).toContain('draw() of the workload draw-fails failed: too far');
+});

@@ -11,6 +11,7 @@ import { defineSystem } from '../../../src/harness/define/define-system.ts';
 import { defineWorkload } from '../../../src/harness/define/define-workload.ts';
 import { systemIn, workloadIn } from '../../../src/harness/define/opaque.ts';
 import { generatePlan } from '../../../src/harness/generate/generator.ts';
+import { operationsOf } from '../../../src/harness/interfaces/workload.ts';
 import type { Recording } from '../../../src/harness/recording/recording.ts';
 import { interpret } from '../../../src/harness/run/interpreter.ts';
 import { ProcessWorld } from '../../../src/harness/world/process/process-world.ts';
@@ -97,9 +98,14 @@ async function measure(seed: string): Promise<number> {
     timeLimitMs: TURN_MS,
   });
   // A plan slows down clients that would run out of operations. Here they may.
-  const clients = drawn.clients.map(({ id, ops }) => ({
-    id,
-    ops: ops.map(({ id: operation, f }) => ({ id: operation, f, key: 'x', after: 0 })),
+  const clients = drawn.clients.map((client) => ({
+    id: client.id,
+    ops: Array.from(operationsOf(drawn, client, workload), ({ id, f }) => ({
+      id,
+      f,
+      key: 'x',
+      after: 0,
+    })),
   }));
   const plan = { ...drawn, clients };
   const world = new ProcessWorld({ system, cluster: plan.cluster, seed });

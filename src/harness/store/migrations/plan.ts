@@ -7,7 +7,7 @@ export interface UpgradedPlan {
   readonly umpireVersion: string | null;
 }
 
-/** Version 2 of the file adds `umpireVersion`. The plan in it keeps `PLAN_VERSION`, and so its hash. */
+/** Version 2 of the file adds `umpireVersion`, and version 3 allows `generated`. The plan in it keeps `PLAN_VERSION`, and so its hash. */
 export function upgradePlan(stored: Readonly<Record<string, unknown>>): UpgradedPlan {
   const { umpireVersion, ...fields } = stored;
   return {

@@ -18,6 +18,11 @@ export const workloads = [
     operations: { read: (client) => client.invoke({ f: 'slowRead' }) },
   }),
   workload('ids', 'generate', { check: checkUniqueIds }),
+  workload('draw-fails', 'generate', {
+    pauseMs: 1,
+    draw: (_, value) => (value < 2100 ? { f: 'generate', value: value + 10 } : assert.fail('too far')),
+    check: checkUniqueIds,
+  }),
   // This check forgets what it has seen as soon as the history is long.
   workload('forgets', 'generate', {
     check: (operations) =>

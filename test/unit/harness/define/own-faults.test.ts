@@ -271,7 +271,7 @@ test('the sentence of a loss has one count, and calls an element so', async () =
 });
 
 test('timed steps begin at their times or with their operations, in any order', async () => {
-  const withOperation = planOf({}).clients[0]?.ops[20]?.id as string;
+  const withOperation = 'c0-20';
   const { result, recording } = await run({
     script: [
       { fault: 'kill', target: 1, withOperation, forMs: 100 },
