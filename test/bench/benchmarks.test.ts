@@ -95,6 +95,14 @@ const rounds: readonly Round[] = [
     ],
   },
   {
+    file: 'tools/bench/commands/main.ts',
+    words: () => ['--baseline', 'tools/scripts/start.js', 'examples/stacks/jobs/done-twice.ts'],
+    missing: lacks('redis-server'),
+    prints: ['a passing test', 'its replay', 'its report', 'from test to the shrunk failure'].map(
+      (row) => `${row}( +\\| +${FIGURE}){3} `,
+    ),
+  },
+  {
     file: 'tools/bench/harness/disk.ts',
     missing: whyNoMount(),
     prints: [100, 4096].map((size) => `${size} bytes: plain ${FIGURE}, mounted ${FIGURE}, ratio`),
