@@ -57,6 +57,15 @@ test('a candidate that never ends is given up with the budget', async () => {
   expect([isMinimal, run.result.verdict]).toEqual([false, 'violation']);
 });
 
+test('an interrupt keeps the smallest plan so far', async () => {
+  const interrupt = new AbortController();
+  const update = (text: string) => text.startsWith('shrinking: 1 fault') && interrupt.abort();
+  const watched = { ...context, signal: interrupt.signal, progress: { update, line() {} } };
+  const { run, isMinimal } = await shrinkInSimulation(planOf('hates-pauses'), 600_000, watched);
+  expect([isMinimal, run.result.verdict]).toEqual([false, 'violation']);
+  expect(run.plan.faults.map(({ id }) => id)).toEqual(['pause']);
+});
+
 /** The lines that the user sees while a failure of real nodes is tried in simulation. */
 async function linesOfSimulating(workload: string, testbed = context.testbed): Promise<string[]> {
   const lines: string[] = [];

@@ -127,7 +127,7 @@ export function circumstancesOf(
   const [cause] = findings;
   if (cause === undefined) return [];
   const { checker, promise } = cause.check;
-  const time = cause.anomaly?.time ?? operationsOf(cause, run).at(-1)?.invoke.time;
+  const time = timeOf(cause, run);
   const found = `found by the checker ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}${kindsText(cause)}`;
   const { program } = factsOf(run);
   if (program !== undefined)
@@ -145,6 +145,18 @@ export function circumstancesOf(
     value.isInjected === true ? `${value.model} at step ${place + 1}` : [],
   );
   return [`the faults of the model until then: ${faults.join(', ') || 'none'}`, found];
+}
+
+const timeOf = (finding: Finding, run: Run): number | undefined =>
+  finding.anomaly?.time ?? operationsOf(finding, run).at(-1)?.invoke.time;
+
+/** The reason of a result that names the faults near its cause, which comes first in `findings`. */
+export function faultsReasonOf(
+  [cause]: readonly Finding[],
+  run: Run,
+  word: NodeWord,
+): string | undefined {
+  return cause && shortened(describeFaults(cause, run, timeOf(cause, run), word));
 }
 
 /** The headline has only one kind of anomaly. */

@@ -14,8 +14,18 @@ import { certainties } from './certainty.ts';
 import { CLEAR_DIFFERENCE, likelihoods } from './likelihood.ts';
 import { type FailedRun, type ShrinkResult, shrinkPlan, signatureOf } from './shrink.ts';
 
+/** The parts of a run that shrinking reads. */
+export interface SimulatedRun {
+  readonly result: RunResult;
+  readonly recording: Pick<Recording, 'history' | 'durationNs'>;
+}
+
 export interface ShrinkTask {
   readonly plan: Plan;
+  /** The violation of the plan, if the caller has just run it. Otherwise the plan runs first. */
+  readonly failed?: SimulatedRun | undefined;
+  /** The explanation ends when it has shown which faults are needed. */
+  readonly isBrief?: boolean | undefined;
   readonly budgetMs: number;
   /** More time, which is kept for the explanation as far as that needs it. 0: no explanation. */
   readonly likelihoodMs?: number;
@@ -36,11 +46,12 @@ export type ShrinkProgress = (news: Partial<ShrunkPlan>) => void;
 type Simulate = (
   plan: Plan,
   settings?: { readonly forks: readonly Fork[]; readonly stepLimitMs: number },
-) => { readonly result: RunResult; readonly recording: Recording };
+) => SimulatedRun;
 
 const LIKELIHOOD_MS = 4_000;
 /** An explanation takes about so many runs. */
 const EXPLAINING_RUNS = 60;
+const BRIEF_RUNS = 12;
 /** More operations than these make every later run slow, so leaving them out is urgent too. */
 const MANY_OPERATIONS = 200;
 /** The time of so many runs is left to the caller, which records the smallest plan with its messages. */
@@ -49,13 +60,20 @@ const RECORDING_RUNS = 3;
 const STEP_SPARE_MS = 1_000;
 
 export function shrinkAndExplain(
-  { plan, budgetMs, likelihoodMs = LIKELIHOOD_MS, runsMin = 0 }: ShrinkTask,
+  {
+    plan,
+    failed,
+    isBrief = false,
+    budgetMs,
+    likelihoodMs = LIKELIHOOD_MS,
+    runsMin = 0,
+  }: ShrinkTask,
   simulate: Simulate,
   report?: ShrinkProgress,
   lockstep?: Lockstep,
 ): ShrunkPlan {
   const startMs = Date.now();
-  let smallest = simulate(plan);
+  let smallest = failed ?? simulate(plan);
   const first = smallest.result;
   const endMs = startMs + Math.max(budgetMs + likelihoodMs, runsMin * first.durationMs);
   let known: ShrunkPlan = { plan, tries: 0, isMinimal: false, first };
@@ -83,7 +101,8 @@ export function shrinkAndExplain(
     return run && { result: run.result, history: run.recording.history };
   };
   const mayShrink = (isUrgent: boolean): boolean => {
-    const keptMs = Math.min(likelihoodMs, EXPLAINING_RUNS * smallest.result.durationMs);
+    const runs = isBrief ? BRIEF_RUNS : EXPLAINING_RUNS;
+    const keptMs = Math.min(likelihoodMs, runs * smallest.result.durationMs);
     const operations = known.plan.clients.reduce((sum, one) => sum + operationCountOf(one), 0);
     const isSlow = operations > MANY_OPERATIONS;
     return Date.now() < endMs - (isUrgent || isSlow ? keptMs / 2 : keptMs);
@@ -114,6 +133,7 @@ export function shrinkAndExplain(
     (likelihood) => ({ likelihood }),
     () => known.likelihood?.plan.runs === CLEAR_DIFFERENCE,
   );
+  if (isBrief) return known;
   follow(certainties(result, recording.durationNs, isFailing), (certainty) => ({ certainty }));
   follow(rounds, (likelihood) => ({ likelihood }));
   return known;

@@ -2,21 +2,17 @@
 
 import { createHash } from 'node:crypto';
 import { required } from '../../base/assert.ts';
-import { nodeWordOf } from '../../base/node-word.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import { ExitCode } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
-import { faultKindsOf } from '../../harness/nemesis/faults.ts';
-import { withNamedFaults } from '../../harness/nemesis/named-faults.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
-import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
-import { createRunDirectory, RunDirectory } from '../../harness/store/store.ts';
+import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
 import { enterWorld } from '../../harness/world/namespace/enter.ts';
 import { Meter } from '../engine/meter.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { Testbed } from '../engine/testbed.ts';
 import { checkFaults, isSingleRun, planRun, type RunRequest } from '../plans/plan-run.ts';
-import { seriesOf, tasksOf, workloadsOf } from '../plans/series.ts';
+import { seriesOf, tasksOf } from '../plans/series.ts';
 import { carryOut } from '../runs/carry-out.ts';
 import { codeVersion } from '../runs/code-version.ts';
 import type { ManyRuns } from '../runs/many-runs.ts';
@@ -25,13 +21,12 @@ import { judgeSeries, runSeries } from '../runs/run-series.ts';
 import { type JobCommands, writePortfolioSummary } from '../stored/portfolio-summary.ts';
 import type { TriagedRuns } from '../stored/save-failures.ts';
 import { type ManyRunsAsked, summarizeMany } from '../stored/save-many.ts';
-import { saveFinished, summarizeRun } from '../stored/save-run.ts';
 import { type JobOptions, writeShard } from '../stored/shard-files.ts';
-import { shownPath } from '../summary/host.ts';
 import type { Summary } from '../summary/summary.ts';
 import type { JobHost } from './job-context.ts';
 import { type JobContext, withTestbed } from './job-context.ts';
-import { shrinkFailure, Triage } from './triage.ts';
+import { summarizeOne } from './single-run.ts';
+import { Triage } from './triage.ts';
 
 /** The many runs of a job, and how they are stored. */
 export interface JobWork {
@@ -120,28 +115,6 @@ async function runOnce(job: Job, context: JobContext): Promise<Summary> {
     context.progress.line(`Testing ${title}: ${plan.workload}, ${seconds} of operations`);
   }
   return await summarizeOne(job, directory, await carryOut(plan, world, context), context);
-}
-
-/** A run that is judged by itself must have had each fault that the user has named. */
-async function summarizeOne(
-  { request, argumentsFor }: Job,
-  directory: RunDirectory,
-  run: FinishedRun,
-  context: JobContext,
-): Promise<Summary> {
-  const systems = (await workloadsOf(request, context)).map(({ system }) => system);
-  const result = withNamedFaults(request, run.result, faultKindsOf(...systems));
-  const summary = summarizeRun(directory, { ...run, result }, context, argumentsFor);
-  const shrunk = await shrinkFailure(run, context.triage.shrinkMs ?? 0, context);
-  if (shrunk === undefined) return summary;
-  const folder = new RunDirectory(directory.file('shrunk'));
-  const saved = saveFinished(folder, shrunk.run, { traits: context.testbed.traits });
-  const needs = describeLikelihood(saved, nodeWordOf(run.plan));
-  return {
-    ...summary,
-    needs,
-    paths: { ...summary.paths, shrunk: shownPath(folder.file('report.html')) },
-  };
 }
 
 async function runUntilFailure(job: Job, context: JobContext): Promise<Summary> {

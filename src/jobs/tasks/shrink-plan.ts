@@ -1,6 +1,7 @@
 /** Shrinks a plan in simulation, and runs the result once more for its recording. */
+import { counted } from '../../base/counted.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
-import type { ShrinkProgress, ShrunkPlan } from '../../harness/shrink/explain.ts';
+import type { ShrinkProgress, ShrinkTask, ShrunkPlan } from '../../harness/shrink/explain.ts';
 import type { Engine } from '../engine/engine.ts';
 import { openPool, type RunContext } from '../engine/run-context.ts';
 import type { WorkerPool } from '../engine/worker-pool.ts';
@@ -11,21 +12,26 @@ import { nothingToShrink, type ShrunkRun, sizeOf } from '../stored/shrunk.ts';
 const EXPLAINING_SHARE = 0.6;
 export const TIMER_MAX_MS = 2 ** 31 - 1;
 
-/** Rejects with a UsageError if the plan does not end in a violation. The budget grows to the time of `runsMin` first runs. */
+export type ShrinkOptions = Pick<ShrinkTask, 'failed' | 'isBrief' | 'runsMin'>;
+
+/**
+ * Rejects with a UsageError if the plan does not end in a violation. The budget grows to the time of `runsMin` first runs. After an
+ * interrupt it still records the smallest plan so far, and rejects only if it has found none.
+ */
 export async function shrinkInSimulation(
   plan: Plan,
   budgetMs: number,
-  context: RunContext,
-  runsMin = 0,
+  given: RunContext,
+  options: ShrinkOptions = {},
 ): Promise<ShrunkRun> {
-  context.progress.update(`shrinking ${sizeOf(plan)}`);
+  given.progress.update(`shrinking ${sizeOf(plan, options.failed?.result)}`);
+  const context = { ...given, signal: new AbortController().signal };
   const pool = await openPool(context, plan.zoo, 1);
   try {
     const { first, likelihood, certainty, ...shrunk } = await shrinkWithin(
       pool,
-      plan,
-      budgetMs,
-      runsMin,
+      { ...options, plan, budgetMs },
+      given,
     );
     if (first.verdict !== 'violation') throw nothingToShrink(first, 'in simulation');
     const run = await simulateIn(pool, shrunk.plan, context);
@@ -39,24 +45,30 @@ export async function shrinkInSimulation(
 /** A worker that overruns the budget is ended, because a candidate may loop for ever. Only the first run is always finished. */
 async function shrinkWithin(
   pool: WorkerPool<Engine>,
-  plan: Plan,
-  budgetMs: number,
-  runsMin: number,
+  asked: ShrinkTask,
+  { signal, progress }: RunContext,
 ): Promise<ShrunkPlan> {
+  const { budgetMs, runsMin = 0, failed } = asked;
   const likelihoodMs = Math.ceil(EXPLAINING_SHARE * budgetMs);
-  const task = { plan, budgetMs: budgetMs - likelihoodMs, likelihoodMs, runsMin };
+  const task = { ...asked, budgetMs: budgetMs - likelihoodMs, likelihoodMs };
   const late = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const known = {} as ShrunkPlan;
+  let isSmaller = false;
   const take: ShrinkProgress = (news) => {
-    const { durationMs } = Object.assign(known, news).first;
-    const leftMs = Math.max(budgetMs, runsMin * durationMs) - durationMs;
+    const { first, plan, tries, isMinimal } = Object.assign(known, news);
+    isSmaller ||= tries > 0 && news.plan !== undefined;
+    const spentMs = failed === undefined ? first.durationMs : 0;
+    const leftMs = Math.max(budgetMs, runsMin * first.durationMs) - spentMs;
     timer ??= setTimeout(() => late.abort(), Math.min(TIMER_MAX_MS, Math.max(0, leftMs)));
+    const size = sizeOf(plan, isSmaller ? undefined : first);
+    const step = isMinimal ? 'checking which faults are needed' : 'shrinking';
+    progress.update(`${step}: ${size} after ${counted(tries, 'run')}`);
   };
   try {
-    return await pool.call('shrink', task, take, late.signal);
+    return await pool.call('shrink', task, take, AbortSignal.any([late.signal, signal]));
   } catch (error) {
-    if (late.signal.aborted) return known;
+    if (signal.aborted ? isSmaller : late.signal.aborted) return known;
     throw error;
   } finally {
     clearTimeout(timer);

@@ -132,12 +132,9 @@ const simulated = (
   budgetMs: number | undefined,
   context: RunContext,
 ): Promise<ShrunkRun> =>
-  shrinkInSimulation(
-    plan,
-    budgetMs ?? DEFAULT_BUDGET_MS,
-    context,
-    budgetMs === undefined ? RUNS_MIN : 0,
-  );
+  shrinkInSimulation(plan, budgetMs ?? DEFAULT_BUDGET_MS, context, {
+    runsMin: budgetMs === undefined ? RUNS_MIN : 0,
+  });
 
 /** The run that is under way at the end of the time is interrupted. */
 function within(limitMs: number, context: RunContext): RunContext {

@@ -12,11 +12,11 @@ import { withUpdate } from '../engine/meter.ts';
 import { cores, type FinishedRun } from '../engine/run-context.ts';
 import { judgeMany, type ManyRuns } from '../runs/many-runs.ts';
 import { isSameRun, type TriagedGroup, type TriagedRuns } from '../stored/save-failures.ts';
-import type { ShrunkRun } from '../stored/shrunk.ts';
+import { nothingToShrink, type ShrunkRun } from '../stored/shrunk.ts';
 import { type JobContext, withTestbed } from './job-context.ts';
 import { shrinkInSimulation } from './shrink-plan.ts';
 
-const DEFAULT_SHRINK_MS = 15_000;
+export const DEFAULT_SHRINK_MS = 15_000;
 const FAIL_FAST_SHRINK_MS = 5_000;
 
 export class Triage {
@@ -93,16 +93,24 @@ function asStopped(many: ManyRuns): ManyRuns {
   };
 }
 
+export const isShrinkable = ({ verdict, world }: RunResult): boolean =>
+  verdict === 'violation' && world === 'simulation';
+
 /** Returns undefined unless it is a simulated violation. The verdict matters more than the shrunk run, so an error is only printed. */
 export async function shrinkFailure(
-  { plan, result }: FinishedRun,
+  run: FinishedRun,
   budgetMs: number,
   context: JobContext,
+  isBrief = false,
 ): Promise<ShrunkRun | undefined> {
-  const isShrinkable = result.verdict === 'violation' && result.world === 'simulation';
-  if (!isShrinkable || budgetMs === 0 || context.signal.aborted) return undefined;
+  const { plan, result } = run;
+  if (!isShrinkable(result) || budgetMs === 0 || context.signal.aborted) return undefined;
   try {
-    return await shrinkInSimulation(plan, budgetMs, context);
+    const { history, durationNs } = run.recording;
+    const failed = { result, recording: { history, durationNs } };
+    const shrunk = await shrinkInSimulation(plan, budgetMs, context, { failed, isBrief });
+    if (!isShrinkable(shrunk.run.result)) throw nothingToShrink(shrunk.run.result, 'again');
+    return shrunk;
   } catch (error) {
     if (!context.signal.aborted)
       context.progress.line(`The run ${plan.seed} was not shrunk: ${messageOf(error)}`);

@@ -38,6 +38,7 @@ export interface TestFileOptions {
   readonly shard?: string;
   readonly twice?: number | string;
   readonly failFast?: boolean;
+  /** The time for shrinking a simulated violation. Default: `'15s'`. `'0'` turns that off. */
   readonly shrinkBudget?: string;
   /** The error of a failed run has all its reasons, and not only the first ones. */
   readonly verbose?: boolean;
@@ -71,6 +72,7 @@ export interface TestFileResult {
 /** The last line of `--json`. */
 interface Summary extends Omit<TestFileResult, 'report'> {
   readonly reasons: readonly string[];
+  readonly needs?: readonly string[];
   readonly paths: { readonly report?: string; readonly result: string };
 }
 
@@ -152,6 +154,7 @@ export async function runTestFile(
   const lines = [
     `${title}  ${sentence}`,
     ...reasons.slice(0, options.verbose ? Infinity : REASONS_MAX).map((reason) => `  · ${reason}`),
+    ...(summary.needs ?? []).map((line, index) => `${index === 0 ? 'needs  ' : '       '} ${line}`),
     `report  ${result.report}`,
     `seed    ${seed}`,
     ...replay.slice(0, 1).map((command) => `replay  ${command}`),

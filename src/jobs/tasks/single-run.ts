@@ -1,0 +1,62 @@
+/** Stores a run that is judged by itself. A simulated violation of a test file is shrunk before it is printed. */
+
+import { nodeWordOf } from '../../base/node-word.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import { faultsReasonOf } from '../../harness/judge/finding-text.ts';
+import { faultKindsOf } from '../../harness/nemesis/faults.ts';
+import { withNamedFaults } from '../../harness/nemesis/named-faults.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
+import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
+import { RunDirectory } from '../../harness/store/store.ts';
+import type { FinishedRun } from '../engine/run-context.ts';
+import type { RunRequest } from '../plans/plan-run.ts';
+import { workloadsOf } from '../plans/series.ts';
+import { saveFinished, summarizeRun } from '../stored/save-run.ts';
+import { describeShrunk } from '../stored/shrunk.ts';
+import { shownPath } from '../summary/host.ts';
+import type { Summary } from '../summary/summary.ts';
+import type { JobContext } from './job-context.ts';
+import { DEFAULT_SHRINK_MS, isShrinkable, shrinkFailure } from './triage.ts';
+
+/** The run must have had each fault that the user has named. */
+export async function summarizeOne(
+  { request, argumentsFor }: { readonly request: RunRequest; readonly argumentsFor: ArgumentsFor },
+  directory: RunDirectory,
+  run: FinishedRun,
+  context: JobContext,
+): Promise<Summary> {
+  const systems = (await workloadsOf(request, context)).map(({ system }) => system);
+  const result = withNamedFaults(request, run.result, faultKindsOf(...systems));
+  const summary = summarizeRun(directory, { ...run, result }, context, argumentsFor);
+  return await withShrunkRun(summary, directory, run, context);
+}
+
+async function withShrunkRun(
+  summary: Summary,
+  directory: RunDirectory,
+  run: FinishedRun,
+  context: JobContext,
+): Promise<Summary> {
+  const { plan, result, recording } = run;
+  const { progress, signal, testbed, triage } = context;
+  const budgetMs = triage.shrinkMs ?? (plan.file === undefined ? 0 : DEFAULT_SHRINK_MS);
+  if (!isShrinkable(result) || budgetMs === 0 || signal.aborted) return summary;
+  progress.line(`Found a violation, and shrinking it (Ctrl-C stops that): ${result.sentence}`);
+  const shrunk = await shrinkFailure(run, budgetMs, context, triage.shrinkMs === undefined);
+  if (shrunk === undefined) return summary;
+  progress.line(describeShrunk(plan, shrunk, signal.aborted));
+
+  const folder = new RunDirectory(directory.file('shrunk'));
+  const saved = saveFinished(folder, shrunk.run, { traits: testbed.traits });
+  const word = nodeWordOf(plan);
+  const needs = describeLikelihood(saved, word);
+  // Faults that only overlapped the example may be innocent. The shrunk run has an example of its own, to which `needs` refers.
+  const instead = `the shrunk run shows which faults it needs, with this example: ${saved.sentence}`;
+  const overlaps = needs.length > 0 && faultsReasonOf(violationsIn(result.checks), recording, word);
+  return {
+    ...summary,
+    reasons: summary.reasons.map((reason) => (reason === overlaps ? instead : reason)),
+    needs,
+    paths: { ...summary.paths, shrunk: shownPath(folder.file('report.html')) },
+  };
+}
