@@ -82,7 +82,8 @@ export const isDuplicate = (finding: Finding): boolean =>
 
 /** The duplicates that these checks have found, as if nothing were lost beside them. */
 export function duplicatesIn(checks: readonly CheckResult[]): readonly Finding[] {
-  const withDuplicates = checks.flatMap(({ loss: _, ...check }) => {
+  const withDuplicates = checks.flatMap((whole) => {
+    const { loss: _, ...check } = whole;
     const anomalies = allOf(check)
       .filter(isDuplicate)
       .flatMap(({ anomaly }) => anomaly ?? []);

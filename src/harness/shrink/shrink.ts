@@ -180,8 +180,9 @@ function clientsAsTheyRan(plan: Plan, history: FailedRun['history'], endMs: numb
   return plan.clients.map(({ generated, ...client }) => {
     const own = begun.filter((entry) => entry.client === client.id);
     const all = generated === undefined ? client.ops : own.map(operationIn);
-    const ops = all.flatMap(({ after: _, ...untimed }) => {
-      const at = begunMs.get(untimed.id);
+    const ops = all.flatMap((op) => {
+      const at = begunMs.get(op.id);
+      const { after: _, ...untimed } = op;
       return at === undefined ? [] : [{ ...untimed, at }];
     });
     return { ...client, ops };
