@@ -3,8 +3,13 @@
 import { plainLines } from '../base/plain-text.ts';
 import { exitWith } from '../build/early-exit.ts';
 import { ExitCode } from '../harness/interfaces/result.ts';
-import { HarnessError } from '../harness/support/harness-error.ts';
-import { CommandError, describeError, EnvironmentError } from '../jobs/summary/errors.ts';
+import { HarnessError, LimitError } from '../harness/support/harness-error.ts';
+import {
+  CommandError,
+  describeError,
+  EnvironmentError,
+  UsageError,
+} from '../jobs/summary/errors.ts';
 import { runProgram } from './program.ts';
 import { loadTerminalLibraries } from './shared/output/terminal-libraries.ts';
 
@@ -13,7 +18,8 @@ function commandErrorOf(thrown: unknown): CommandError | undefined {
   if (thrown instanceof HarnessError) {
     const { code, message, advice, why } = thrown;
     const words = { code, what: message, next: advice };
-    return new EnvironmentError(why === undefined ? words : { ...words, why });
+    const text = why === undefined ? words : { ...words, why };
+    return thrown instanceof LimitError ? new UsageError(text) : new EnvironmentError(text);
   }
   return undefined;
 }

@@ -69,6 +69,12 @@ test.each(Object.keys(mistakes))('names the mistake in a file with %s', async (n
   expect(exitCode).toBe(64);
 });
 
+test('a run that would be too long is refused as a mistake of the command line', async () => {
+  const file = join(EXAMPLE, 'umpire.ts');
+  const { exitCode, output } = await umpire('test', file, '--time-limit', '24h');
+  expect([exitCode, output]).toEqual([64, expect.stringContaining('too many operations')]);
+});
+
 test('an error that a client library throws into the event loop does not end the run', async () => {
   const text = readFileSync(join(EXAMPLE, 'umpire.ts'));
   const open = `open: (node) => {

@@ -13,7 +13,7 @@ import type { WorkloadParams } from '../interfaces/workload.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { GeneratedOperations, PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
-import { HarnessError } from '../support/harness-error.ts';
+import { HarnessError, LimitError } from '../support/harness-error.ts';
 import { checkArgument } from '../world/programs/script-arguments.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
 import { withCheckedChance } from './required-members.ts';
@@ -122,7 +122,7 @@ export function planClients(source: OperationSource, params: WorkloadParams): Pl
 
 function requireAffordable(name: string, { count, clients }: Amount): void {
   if (count * clients <= OPERATIONS_MAX) return;
-  throw new HarnessError(
+  throw new LimitError(
     'too-many-operations',
     `one run of the workload ${name} would need too many operations`,
     'Lower --time-limit or --concurrency, or raise `pauseMs`. To test for a long time, use --budget, which starts many runs.',

@@ -16,6 +16,9 @@ export class HarnessError extends Error {
   }
 }
 
+/** The user has asked for more than a stated limit allows. */
+export class LimitError extends HarnessError {}
+
 /** The message of an error with its cause and its advice, for a place that can only pass on a text. */
 export function fullMessageOf(error: unknown): string {
   if (!(error instanceof HarnessError)) return messageOf(error);

@@ -5,7 +5,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 
-/** Servers get two seconds to end by themselves, because a killed database leaves its shared memory behind. */
+/**
+ * Servers get two seconds to end by themselves, because a killed database leaves its shared memory behind. The removal is tried
+ * again, because other shells unmount the disks in the folder at the same time.
+ */
 const SCRIPT = `
 folder=$1
 groups=""
@@ -25,7 +28,7 @@ signal TERM
 signal CONT
 for turn in 1 2 3 4 5 6 7 8 9 10; do signal 0 && sleep 0.2; done
 signal KILL
-[ -z "$folder" ] || rm -rf "$folder"
+[ -z "$folder" ] || rm -rf "$folder" || { sleep 2; rm -rf "$folder"; }
 `;
 
 export class Watchdog {
