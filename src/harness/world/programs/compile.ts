@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { compileFunction } from 'node:vm';
+import { compileFunction, runInThisContext } from 'node:vm';
 import { initSync, parse } from 'es-module-lexer';
 import { untranslated } from '../../../build/typescript-project.ts';
 import { isTypeScriptFile, translate } from '../../../build/typescript-sources.ts';
@@ -75,10 +75,17 @@ function wrap(filename: string, head: string, body: string): Compiled['instantia
   // Packages hide `import()` from compilers in the text of a function.
   const hidesImport = /\bFunction\([^()]*\bimport\s*\(/.test(body);
   const start = `${hidesImport ? 'const { Function } = $mport; ' : ''}${head}`;
-  // Debuggers do not agree on what an offset means for a source map. Without one, only the columns of the first line are wrong.
-  const [gap, lineOffset] = isInspected() ? [' ', 0] : ['\n', -1];
-  const code = `${start}${gap}${body}\n}`;
-  return compileFunction(code, SCOPE, { filename, lineOffset }) as Compiled['instantiate'];
+  if (isInspected()) return forDebugger(filename, `${start} ${body}\n}`);
+  const code = `${start}\n${body}\n}`;
+  return compileFunction(code, SCOPE, { filename, lineOffset: -1 }) as Compiled['instantiate'];
+}
+
+/**
+ * After a garbage collection, V8 may find no places for breakpoints in the code of `compileFunction`, so a debugger gets an ordinary
+ * script. Debuggers do not agree on what an offset means for a source map. Without one, only the columns of the first line are wrong.
+ */
+function forDebugger(filename: string, code: string): Compiled['instantiate'] {
+  return runInThisContext(`(function (${SCOPE.join(', ')}) { ${code} })`, { filename });
 }
 
 /** A debugger shows the file as it was written. JavaScript gets the map of equal lines, unless it has one of its own. */
