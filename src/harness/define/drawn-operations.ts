@@ -3,8 +3,6 @@
  * small part of those that it might need. Stored plans depend on the ids, the pauses and the use of the random stream here.
  */
 
-import { sha1 } from '@noble/hashes/legacy.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { formatCount } from '../../base/counted.ts';
 import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -12,7 +10,7 @@ import { field } from '../../checker/report.ts';
 import type { WorkloadParams } from '../interfaces/workload.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { GeneratedOperations, PlanClient, PlanOperation } from '../plan/plan.ts';
-import { canonicalJson } from '../plan/plan-hash.ts';
+import { canonicalJson, textHash } from '../plan/plan-hash.ts';
 import { HarnessError, LimitError } from '../support/harness-error.ts';
 import { checkArgument } from '../world/programs/script-arguments.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
@@ -114,8 +112,7 @@ export function planClients(source: OperationSource, params: WorkloadParams): Pl
   return first.map((sample, id) => {
     requireRepeated(name, sample, second[id] as Sampled[]);
     const kinds = [...new Set(sample.map(({ f }) => f))];
-    const hash = sha1(utf8ToBytes(sample.map(({ text }) => text).join()));
-    const sampleHash = bytesToHex(hash).slice(0, HASH_DIGITS);
+    const sampleHash = textHash(sample.map(({ text }) => text).join()).slice(0, HASH_DIGITS);
     return { id, ops: [], generated: { ...amount, kinds, sampleHash } };
   });
 }

@@ -6,7 +6,11 @@ import type { Plan } from './plan.ts';
 export function planHash(plan: Plan): string {
   // The content of a plan.json has the hash of its plan, whichever version wrote the file.
   const bare = { ...plan, v: 1, umpireVersion: undefined };
-  return bytesToHex(sha1(utf8ToBytes(canonicalJson(bare))));
+  return textHash(canonicalJson(bare));
+}
+
+export function textHash(text: string): string {
+  return bytesToHex(sha1(utf8ToBytes(text)));
 }
 
 /** JSON with sorted keys and without white space. Undefined members are left out. */
