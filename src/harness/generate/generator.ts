@@ -92,6 +92,8 @@ export interface PlanOptions {
 }
 
 const MODES_EVERY_MS = 1000;
+/** A round trip to a database in the same data centre takes under a millisecond. A slower link is a fault. */
+const DATABASE_LATENCY_MS = [0.05, 0.45] as const;
 
 /** All plans come from here. The members of `scenario` replace options, and parts that would be drawn. */
 export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
@@ -193,7 +195,11 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       ...(progressMs === undefined ? {} : { progressMs }),
       ...(typeof failoverProgressMs === 'number' && { failoverProgressMs }),
       ...scenario?.knobs,
-      simulation: { ...knobs.simulation, ...scenario?.simulation },
+      simulation: {
+        ...knobs.simulation,
+        ...(system.uses && { databaseLatencyMs: DATABASE_LATENCY_MS }),
+        ...scenario?.simulation,
+      },
     },
     clients,
     faults,

@@ -175,6 +175,8 @@ export interface RunningCluster {
 /** The ranges (in milliseconds) and chances (per mille) from which the simulator draws. */
 export interface SimulationKnobs {
   readonly networkLatencyMs: readonly [number, number];
+  /** The latency of the links to a real server, such as PostgreSQL. Default: `networkLatencyMs`. */
+  readonly databaseLatencyMs?: readonly [number, number];
   readonly diskLatencyMs: readonly [number, number];
   /** Chunks are cut at random boundaries in so many of 1000 deliveries. */
   readonly splitPerMille: number;
@@ -296,6 +298,7 @@ const planSchema = object<Plan>({
     failoverProgressMs: count.optional(),
     simulation: object<SimulationKnobs>({
       networkLatencyMs: range,
+      databaseLatencyMs: range.optional(),
       diskLatencyMs: range,
       splitPerMille: perMille,
       tornPerMille: perMille,

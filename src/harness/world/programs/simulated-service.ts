@@ -96,6 +96,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     });
     const print = (line: string): void => this.#print(name, line);
     const server = new SteppedServer({ site, name, machine, program, print, keptIn: this.#keptIn });
+    machine.latencyUs = site.databaseLatencyUs;
     site.servers.add(server.version);
     const own = { name: 'the operator', hostname: 'operator', print, onExit(): void {} };
     this.#operator ??= new Computer(site, own).startResident();
@@ -105,7 +106,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     let isPrepared = false;
     // A schema may have thousands of statements, and its speed is not tested.
     const setPreparing = (isPreparing: boolean): void => {
-      machine.isInstant = isPreparing;
+      machine.latencyUs = isPreparing ? [0, 0] : site.databaseLatencyUs;
       server.setPreparing(isPreparing);
     };
     const prepare = (done: (isServing: boolean) => void): void => {

@@ -6,7 +6,7 @@ import type { SimulationKnobs } from '../../plan/plan.ts';
 import { isInspected } from '../../support/inspector.ts';
 import { endsWithin, STEP_LIMIT_MS } from '../shared/watchdog.ts';
 import type { WatchSegment } from '../simulation/network.ts';
-import { Stage } from '../simulation/stage.ts';
+import { rangeUs, Stage } from '../simulation/stage.ts';
 import type { Audit } from './audit.ts';
 import {
   type Aliases,
@@ -24,7 +24,7 @@ import { placeInProgram } from './place.ts';
 
 export interface SiteOptions {
   readonly seed: string;
-  readonly knobs: Pick<SimulationKnobs, 'networkLatencyMs' | 'splitPerMille'>;
+  readonly knobs: Pick<SimulationKnobs, 'networkLatencyMs' | 'databaseLatencyMs' | 'splitPerMille'>;
   readonly windowBytes?: number | undefined;
   readonly aliases?: Aliases | undefined;
   readonly watch?: WatchSegment | undefined;
@@ -66,6 +66,7 @@ export class Site extends Stage implements Surroundings {
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;
+  readonly databaseLatencyUs: readonly [number, number];
   /** The first thing that a program did not get, and may have needed. */
   lack: string | undefined;
   /** The watchdog has ended the run while this process hardly ran. That says nothing about the simulated code. */
@@ -78,7 +79,8 @@ export class Site extends Stage implements Surroundings {
 
   constructor(options: SiteOptions) {
     super(new RandomStreams(options.seed), options);
-    const { aliases = new Map(), audit } = options;
+    const { aliases = new Map(), audit, knobs } = options;
+    this.databaseLatencyUs = rangeUs(knobs.databaseLatencyMs ?? knobs.networkLatencyMs);
     this.#options = options;
     this.#failure = audit?.failure;
     this.aliases = aliases;

@@ -56,8 +56,8 @@ export interface Machine {
   isOffline?: boolean;
   /** Its connections to itself take no time, and no fault reaches them. */
   readonly hasLoopback?: boolean;
-  /** Segments from and to this machine take no time. */
-  isInstant?: boolean;
+  /** Replaces the latency of the network for the segments from and to this machine. */
+  latencyUs?: readonly [number, number] | undefined;
   /** Called once, when the machine has sent data. */
   onSent?: (() => void) | undefined;
   readonly listeners: Map<number, Accept>;
@@ -393,8 +393,7 @@ export class Network {
 
   latencyUs(from: Machine, to: Machine): number {
     if (from === to && from.hasLoopback === true) return 0;
-    if (from.isInstant === true || to.isInstant === true) return 0;
-    const [low, high] = this.#options.latencyUs;
+    const [low, high] = from.latencyUs ?? to.latencyUs ?? this.#options.latencyUs;
     const latencyUs = this.stream(from, to).int(low, high);
     if (this.#delaysUs.size === 0) return latencyUs;
     return latencyUs + (this.#delaysUs.get(linkName(from.name, to.name)) ?? 0);
