@@ -50,22 +50,31 @@ export class EventQueue {
     return this.at(this.#nowUs + delayUs, action);
   }
 
+  /** The time of the next action, or `Infinity`. */
+  nextUs(): number {
+    return this.#next()?.timeUs ?? Infinity;
+  }
+
   /**
    * Takes the next action that is due by `untilUs` and moves time to it. If there is none, returns undefined and moves
    * time to `untilUs`.
    */
   take(untilUs = Infinity): (() => void) | undefined {
+    const entry = this.#next();
+    if (entry === undefined || entry.timeUs > untilUs) {
+      if (untilUs !== Infinity) this.#nowUs = Math.max(untilUs, this.#nowUs);
+      return undefined;
+    }
+    this.#heap.pop();
+    this.#nowUs = entry.timeUs;
+    return entry.action;
+  }
+
+  #next(): Entry | undefined {
     for (;;) {
       const entry = this.#heap.peek();
-      if (entry === undefined || entry.timeUs > untilUs) {
-        if (untilUs !== Infinity) this.#nowUs = Math.max(untilUs, this.#nowUs);
-        return undefined;
-      }
+      if (entry === undefined || entry.action !== undefined) return entry;
       this.#heap.pop();
-      const { action } = entry;
-      if (action === undefined) continue;
-      this.#nowUs = entry.timeUs;
-      return action;
     }
   }
 

@@ -490,6 +490,11 @@ export class Socket {
     return this.#peer;
   }
 
+  /** True if bytes wait for room in the window. */
+  get hasOutput(): boolean {
+    return this.#output.length > 0;
+  }
+
   /** The end that stands for the connection. */
   get dialler(): Socket {
     return this.dialledPort === 0 ? (this.#peer as Socket) : this;

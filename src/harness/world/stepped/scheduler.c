@@ -20,6 +20,8 @@ static struct shared memory;
 static struct sockaddr_in server = { .sin_family = AF_INET };
 static int events, logFd, limitMs, waitedMs, turns;
 static char buffer[1 << 20];
+/* The size of the TAKEN records in the outbox, or SIZE_MAX if this step has already sent other records. */
+static size_t takenBytes;
 
 struct shared *shared(void) { return &memory; }
 
@@ -30,6 +32,7 @@ static void flush(void) {
     sent += size;
   }
   memory.outBytes = 0;
+  takenBytes = SIZE_MAX;
 }
 
 /* Passes on the bytes in `buffer`. */
@@ -210,6 +213,7 @@ static void serveConnection(struct record order, const char *bytes) {
   if (order.kind == DATA) {
     ssize_t size = send(one->fd, bytes, order.size, MSG_NOSIGNAL);
     emit(TAKEN, order.id, size < 0 ? 0 : size, NULL, 0);
+    if (takenBytes != SIZE_MAX) takenBytes += sizeof(struct record);
     one->isFull = size < (ssize_t)order.size;
   }
   if (order.kind == CREDIT || (order.kind == DATA && one->isFull)) watch(order.id, EPOLL_CTL_MOD);
@@ -222,25 +226,45 @@ static void signalServer(int number) {
   wake(memory.slots[0].pid, true);
 }
 
+/*
+ * Most of a server's timers have no effect outside of it. To save an exchange for each of them, the server continues on its own
+ * until it has output, or until the next event of the simulation. Returns the time at which the next thread is due.
+ */
+static int64_t runUntil(int64_t untilUs) {
+  int64_t startUs = memory.nowUs;
+  for (;;) {
+    int64_t nextUs = settle();
+    passLog();
+    if (memory.outBytes != takenBytes || nextUs >= untilUs) {
+      if (memory.nowUs > startUs) emit(AHEAD, 0, memory.nowUs, NULL, 0);
+      return nextUs;
+    }
+    memory.nowUs = nextUs;
+    waitedMs = turns = 0;
+  }
+}
+
 /* A step has the time as its value, and the orders as its bytes. The harness reads no answer until it has sent all of them. */
 static void serveStep(struct record step, char **command) {
   char *orders = malloc(step.size + 1);
   if (!orders || fread(orders, 1, step.size, stdin) != step.size) _exit(1);
   memory.nowUs = step.value;
   waitedMs = turns = 0;
+  takenBytes = 0;
+  int64_t untilUs = 0;
   struct record order;
   for (char *at = orders; at < orders + step.size; at += order.size) {
     memcpy(&order, at, sizeof order);
     at += sizeof order;
-    if (order.kind == START) startServer(command, order.value);
+    if (order.kind == UNTIL) untilUs = order.value;
+    else if (order.kind == START) startServer(command, order.value);
     else if (order.kind == SIGNAL) signalServer(order.value);
     else if (order.kind == PREPARE) memory.isPreparing = order.value != 0;
     else if (order.kind == OPEN) openConnection(order.id, order.value, at);
     else serveConnection(order, at);
   }
   free(orders);
-  int64_t nextUs = settle();
-  passLog();
+  int64_t nextUs = runUntil(untilUs);
   emit(IDLE, 0, nextUs, NULL, 0);
   flush();
 }

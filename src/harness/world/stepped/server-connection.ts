@@ -58,6 +58,11 @@ export class ServerConnection implements SocketOwner {
     return !this.#socket.isEnded && this.#socket.peer?.isAbandoned === true;
   }
 
+  /** True if something happens as soon as the server has taken the input, so the server must not run ahead. */
+  get awaitsTaken(): boolean {
+    return this.#ending !== undefined || this.#socket.peer?.hasOutput === true;
+  }
+
   takeOrders(): Order[] {
     const [id, orders] = [this.#id, this.#orders.splice(0)];
     if (this.#input.length > 0 && !this.#isFull)

@@ -30,9 +30,9 @@
 enum { SLOTS = 4096, SHARED_FD = 900, DONE_FD = 901, SOCKET_BYTES = 64 << 10, OUTBOX_BYTES = 4 << 20 };
 
 enum kind {
-  STEP, START, SIGNAL, PREPARE, OPEN, SHUT, CREDIT, /* from the harness */
+  STEP, UNTIL, START, SIGNAL, PREPARE, OPEN, SHUT, CREDIT, /* from the harness */
   DATA, CLOSE, /* both ways */
-  TAKEN, ROOM, KEEP_IDLE, KEEP_INTERVAL, KEEP_COUNT, USER_TIMEOUT, LOG, ENDED, FAILED, IDLE /* to the harness */
+  TAKEN, ROOM, KEEP_IDLE, KEEP_INTERVAL, KEEP_COUNT, USER_TIMEOUT, LOG, ENDED, FAILED, AHEAD, IDLE /* to the harness */
 };
 /* `size` bytes follow. The id of a connection is the port of its client. */
 struct record { uint16_t kind, id; uint32_t size; double value; };

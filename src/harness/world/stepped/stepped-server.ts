@@ -31,6 +31,8 @@ export interface SteppedServerOptions {
 const FIRST_PORT = 1024;
 const LAST_PORT = 65_535;
 const LAST_LINES = 10;
+/** One exchange covers at most this much simulated time, so that it ends long before the watchdog's limit. */
+const MOST_AHEAD_US = 1e6;
 
 export class SteppedServer {
   readonly version: string;
@@ -164,13 +166,30 @@ export class SteppedServer {
   #step(): void {
     this.#isStepDue = false;
     if (this.#isPaused) return;
-    const { site } = this.#options;
-    const ofConnections = [...this.#withOrders].flatMap((one) => one.takeOrders());
+    const { queue, epochMs } = this.#options.site;
+    const epochUs = epochMs * 1000;
+    const connections = [...this.#withOrders];
     this.#withOrders.clear();
-    const orders = [...this.#orders.splice(0), ...ofConnections];
-    const records = this.#stepper.exchange(site.epochMs * 1000 + site.queue.nowUs, orders);
-    for (const record of records) this.#take(record);
+    const orders = [...this.#orders.splice(0), ...connections.flatMap((one) => one.takeOrders())];
+    if (!connections.some(({ awaitsTaken }) => awaitsTaken)) {
+      const untilUs = Math.min(queue.nextUs(), queue.nowUs + MOST_AHEAD_US);
+      orders.push({ kind: 'until', value: epochUs + untilUs });
+    }
+    const records = this.#stepper.exchange(epochUs + queue.nowUs, orders);
+    const ahead = records.at(-2);
+    if (ahead?.kind === 'ahead') {
+      // The server took its input at once, and all other records belong to the time that it has reached.
+      const later = records.filter(({ kind }) => kind !== 'taken' && kind !== 'ahead');
+      this.#takeAll(records.filter(({ kind }) => kind === 'taken'));
+      queue.at(ahead.value - epochUs, () => this.#takeAll(later));
+    } else {
+      this.#takeAll(records);
+    }
     for (const { kind, id = 0 } of orders) if (kind === 'close') this.#connections.delete(id);
+  }
+
+  #takeAll(records: readonly StepRecord[]): void {
+    for (const record of records) this.#take(record);
     for (const { kind, id } of records) if (kind === 'data') this.#connections.get(id)?.pump();
   }
 

@@ -12,6 +12,7 @@ import { stepperTools } from './stepper-tools.ts';
 /** In the order of shared.h. */
 const KINDS = [
   'step',
+  'until',
   'start',
   'signal',
   'prepare',
@@ -29,6 +30,7 @@ const KINDS = [
   'log',
   'ended',
   'failed',
+  'ahead',
   'idle',
 ] as const;
 
