@@ -6,7 +6,7 @@ import { produced } from './produced.ts';
 import type { Anomaly, CheckResult, CheckVerdict, Loss } from './verdict.ts';
 
 /** More anomalies of one kind add no information. The summary still counts them all. */
-const MAX_ANOMALIES_PER_KIND = 20;
+export const MAX_ANOMALIES_PER_KIND = 20;
 
 /** The client of the final operations on node N has this id plus N. */
 export const FINAL_CLIENT_ID = 1000;

@@ -20,6 +20,8 @@ export interface FailureGroup {
   /** For a violation, the data that its sentence leaves out, and the faults that met it. */
   readonly detail?: string;
   readonly circumstance?: string;
+  /** Present if its first run violates several checkers. */
+  readonly violated?: readonly string[];
   /** The directory of the first run, below that of the job. */
   readonly run?: string;
   readonly shrunk?: ShrunkFailure;
@@ -58,6 +60,16 @@ type Judged = Pick<RunResult, 'verdict' | 'checks'>;
 export function propertyOf({ verdict, checks }: Judged): string {
   const cause = verdict === 'violation' ? violationsIn(checks)[0] : undefined;
   return cause?.property ?? otherProperties[verdict];
+}
+
+/** One line for each violated checker, the cause first. A single one is left out, because the headline has it. */
+export function violatedOf(
+  { verdict, checks }: Judged,
+  word: NodeWord,
+): Pick<FailureGroup, 'violated'> {
+  const findings = verdict === 'violation' ? violationsIn(checks) : [];
+  const violated = findings.map((one) => `${one.check.checker}: ${headlineOf(one, word).sentence}`);
+  return violated.length > 1 ? { violated } : {};
 }
 
 /** The statement of a violation, the data below its headline, and the faults that met it. */

@@ -17,7 +17,8 @@ import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { Case } from '../interfaces/search.ts';
-import { faultsOf, type Gap, untilOf } from './losses.ts';
+import { countedOverlaps } from './fault-counts.ts';
+import { type Gap, untilOf } from './losses.ts';
 import { beginningOf, placeOf } from './met-faults.ts';
 import { operationsOf, type Run, type Scene, sceneOf } from './scene.ts';
 import { valueWords } from './value-words.ts';
@@ -184,10 +185,10 @@ function describeFaults(
     return `its time is not known, so only shrinking can show which of the ${counted(length, 'fault')} it needs`;
   // Here only a loss or a run without faults can lack the time, and their descriptions do not use it.
   const scene = sceneOf(cause, run, time ?? 0);
-  const met = describeScene(scene, word);
-  // Readers take the first one for the cause.
-  return scene.faults.length > 1 && !isLoss
-    ? `${met}. Only shrinking can show which of them it needs`
+  const met = countedOverlaps(cause, scene, run) ?? describeScene(scene, word);
+  // Readers take a fault that is named for the cause, and the lack of one for a bug that needs none.
+  return length > 1
+    ? `${met}. Overlap alone does not show which of the run's ${counted(length, 'fault')} are needed`
     : met;
 }
 
@@ -244,9 +245,9 @@ export function describeScene(scene: Scene, word: NodeWord): string {
     nodes.length === 0 ? `a ${word}` : nodeList(nodes, word);
   switch (encounter.code) {
     case 'no-fault-in-run':
-      return 'no fault was injected in this run';
+      return 'no fault was injected in this run, so none is needed';
     case 'lost-writes':
-      return describeGap(encounter.gap, word) + countGaps(encounter.gaps);
+      return describeGap(encounter.gap, word);
     case 'unanswered-call':
       return `the first unanswered call met ${faultList(faults, word)}`;
     case 'call': {
@@ -264,15 +265,13 @@ export function describeScene(scene: Scene, word: NodeWord): string {
     }
     case 'none': {
       const { nodes, time, activeElsewhere: active } = encounter;
-      const elsewhere = active === 0 ? '' : `, with ${counted(active, 'fault')} open elsewhere`;
-      if (faults.length === 0)
-        return `no fault had met ${subject(nodes)} by ${formatTime(time)}${elsewhere}`;
-      return `no fault met ${subject(nodes)} at ${formatTime(time)}${elsewhere}; the last one that did was ${faultList(faults, word)}`;
+      const elsewhere = active === 0 ? '' : `, with ${counted(active, 'fault')} active elsewhere`;
+      return `no fault met ${subject(nodes)} at ${formatTime(time)}${elsewhere}`;
     }
   }
 }
 
-function describeGap({ writes, opening, closing, earlier }: Gap, word: NodeWord): string {
+function describeGap({ writes, opening, closing }: Gap, word: NodeWord): string {
   const first = formatTime(untilOf(writes[0]));
   const last = formatTime(untilOf(writes.at(-1) as Operation));
   const [node] = placeOf(writes[0]).nodes;
@@ -286,28 +285,7 @@ function describeGap({ writes, opening, closing, earlier }: Gap, word: NodeWord)
   if (opening.length > 0) met.push(`at the first one it met ${faultList(opening, word)}`);
   if (closing.length > 0)
     met.push(`before its next surviving write it met ${faultList(closing, word)}`);
-  if (met.length > 0) return `${lost}; ${met.join(', and ')}`;
-  if (earlier.length === 0) return `${lost}; no fault met it then`;
-  const which = earlier.length > 1 ? 'its beginning lies between' : 'the last one that did was';
-  return `${lost}; no fault met it then, and ${which} ${faultList(earlier, word)}`;
-}
-
-const KINDS_SAID_MAX = 4;
-
-/** A further sentence that counts the gaps by the kinds of their faults. It is empty for a single gap. */
-function countGaps(gaps: readonly Gap[]): string {
-  if (gaps.length === 1) return '';
-  const counts = new Map<string, number>();
-  for (const gap of gaps) {
-    const kinds = new Set(faultsOf(gap).map(({ kind }) => kind));
-    for (const kind of kinds.size === 0 ? ['no fault'] : kinds)
-      counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  }
-  const said = [...counts]
-    .sort(([, a], [, b]) => b - a)
-    .slice(0, KINDS_SAID_MAX)
-    .map(([kind, count]) => `${formatCount(count)} met ${kind}`);
-  return `. Writes were lost at ${formatCount(gaps.length)} such places, of which ${said.join(', ')}`;
+  return `${lost}; ${met.join(', and ') || 'no fault met it then'}`;
 }
 
 /** `kill of node 2`. A fault of clients has no nodes. */

@@ -7,7 +7,7 @@ import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import type { Loss } from '../../checker/verdict.ts';
 import type { Fault } from '../facts/faults.ts';
 import { spanOf } from '../facts/spans.ts';
-import { faultsThatMet, lastToEnd, placeOf } from './met-faults.ts';
+import { faultsThatMet, placeOf } from './met-faults.ts';
 
 export interface Gap {
   /** In the order of their acknowledgements. */
@@ -16,8 +16,6 @@ export interface Gap {
   readonly opening: readonly Fault[];
   /** These may have taken what the node had not stored or sent yet. */
   readonly closing: readonly Fault[];
-  /** Without any of those, the last fault that met the node. */
-  readonly earlier: readonly Fault[];
 }
 
 export const faultsOf = ({ opening, closing }: Gap): readonly Fault[] => [...opening, ...closing];
@@ -73,11 +71,5 @@ function gapOf(
     after ? undefined : 1,
   );
   const closing = next.filter((fault) => !opening.includes(fault));
-  // A deposed leader acknowledges writes until it hears of the heal.
-  // Without a surviving write, the work has stopped near the first lost one, which may have waited in a queue.
-  const [inside] = after === undefined ? met(from, untilOf(last)) : [];
-  const [previous] = inside ? lastToEnd(met(0, from)) : [];
-  const around = inside && previous ? [previous, inside] : lastToEnd(met(0, untilOf(last)));
-  const earlier = opening.length + closing.length > 0 ? [] : around;
-  return { writes, opening, closing, earlier };
+  return { writes, opening, closing };
 }

@@ -42,10 +42,6 @@ export function faultsThatMet(
   );
 }
 
-/** The list has one fault, or none. */
-export const lastToEnd = (faults: readonly Fault[]): readonly Fault[] =>
-  faults.toSorted((a, b) => a.held.until - b.held.until).slice(-1);
-
 const SLOW_NS = 5e6;
 
 /** A fault whose injection was slow is dated by its request. */

@@ -7,7 +7,7 @@ import type { Fault } from '../facts/faults.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import { faultsOf, type Gap, gapsOf } from './losses.ts';
-import { faultsThatMet, lastToEnd, type Place, placeOf } from './met-faults.ts';
+import { faultsThatMet, type Place, placeOf } from './met-faults.ts';
 
 export interface Run {
   readonly history: readonly HistoryEntry[];
@@ -45,7 +45,7 @@ export type Encounter =
     }
   /** The faults affected these nodes during the scene, but overlapped no call. */
   | { readonly code: 'nodes'; readonly nodes: readonly number[] }
-  /** No fault affected these nodes at this time. The scene has the last fault that did, if there was one. */
+  /** No fault affected these nodes at this time. */
   | {
       readonly code: 'none';
       readonly nodes: readonly number[];
@@ -78,7 +78,7 @@ function lossScene(finding: Finding, run: Run, operations: Scene['operations']):
   const gap = gaps.find(({ writes }) => operations.some((one) => writes.includes(one))) ?? gaps[0];
   if (gap === undefined) return undefined;
   const { writes } = gap;
-  const faults = [...faultsOf(gap), ...gap.earlier];
+  const faults = faultsOf(gap);
   const example = operations.find((one) => writes.includes(one)) ?? writes[0];
   const to = Math.max(endOf(writes.at(-1) ?? example), ...faults.map(({ applied }) => applied));
   return {
@@ -115,7 +115,7 @@ function callScene(
     const next = metCall(example).findIndex(({ requested }) => requested > example.invoke.time);
     const faults = metCall(example).slice(0, next < 0 ? undefined : next + 1);
     const to = Math.min(time, endOf(example));
-    if (faults.length === 0) return withLastFault({ ...scene, to }, all, place, from);
+    if (faults.length === 0) return withoutFaults({ ...scene, to }, all, place, from);
     return { ...scene, to, faults, encounter: { code: 'unanswered-call' } };
   }
   const isOwn = (call: Operation | undefined): boolean =>
@@ -138,22 +138,20 @@ function callScene(
   // A write may be repeated at any time before the read that shows it.
   const to = Math.max(time, ...(isAboutWrite(finding) ? operations : []).map(endOf));
   const faults = faultsThatMet(all, place, { from, until: to });
-  if (faults.length === 0) return withLastFault({ ...scene, to }, all, place, to);
+  if (faults.length === 0) return withoutFaults({ ...scene, to }, all, place, to);
   return { ...scene, to, faults, encounter: { code: 'nodes', nodes } };
 }
 
-/** A mistake often comes with the recovery from a fault. */
-function withLastFault(
+function withoutFaults(
   scene: Omit<Scene, 'faults' | 'encounter'>,
   all: readonly Fault[],
   place: Place,
   time: number,
 ): Scene {
-  const faults = lastToEnd(faultsThatMet(all, place, { from: 0, until: time }));
   const active = all.filter(({ held }) => overlaps(held, { from: scene.from, until: time }));
   return {
     ...scene,
-    faults,
+    faults: [],
     encounter: { code: 'none', nodes: place.nodes, time, activeElsewhere: active.length },
   };
 }

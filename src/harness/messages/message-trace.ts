@@ -44,6 +44,14 @@ export interface TracedCut extends Link {
   toUs: number | null;
 }
 
+/** A statement that a node sent to a service. */
+export interface TracedQuery {
+  readonly request: TracedMessage;
+  reply?: TracedMessage;
+  /** The queries of one connection share this object. `end` is such as `connection reset`. */
+  readonly connection: { end?: string };
+}
+
 export interface Traffic {
   /** The messages are in the order of sending. */
   readonly messages: readonly TracedMessage[];
@@ -57,12 +65,15 @@ export interface MessageTrace extends Traffic {
   readonly nodeNames: readonly string[];
   /** The number of messages that were left out. */
   readonly omitted: number;
+  /** Lines about the few statements behind the example of the violation. */
+  readonly queries?: readonly string[];
 }
 
 export class MessageRecorder implements Traffic {
   readonly nodeNames: string[] = [];
   readonly messages: TracedMessage[] = [];
   readonly cuts: TracedCut[] = [];
+  readonly queries: TracedQuery[] = [];
   readonly #openCuts = new Map<string, TracedCut>();
 
   /** The caller sets `arrivedUs` of the returned message when it arrives. */

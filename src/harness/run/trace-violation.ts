@@ -5,6 +5,7 @@
 import { violationsIn } from '../../checker/findings.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import type { Runnable } from '../interfaces/runnable.ts';
+import { placeOf } from '../judge/met-faults.ts';
 import { sceneOf } from '../judge/scene.ts';
 import { exampleOf, MENTIONS_MAX, mentionsOf, wordsOfMessage } from '../messages/mentions.ts';
 import {
@@ -12,6 +13,7 @@ import {
   type MessageTrace,
   type TracedMessage,
 } from '../messages/message-trace.ts';
+import { describeQueries } from '../messages/queries.ts';
 import type { Recording } from '../recording/recording.ts';
 import { type RunOutcome, type SimulatedSettings, traceHashOf } from './one-run.ts';
 
@@ -40,7 +42,7 @@ export function withMessageTrace(
 
 /** Of too many messages it keeps those nearest to the violation, to the way of its example, and to the faults. */
 export function selectMessages(
-  { messages: recorded, cuts, nodeNames }: MessageRecorder,
+  { messages: recorded, cuts, nodeNames, queries }: MessageRecorder,
   result: Pick<RunResult, 'checks' | 'faults'>,
   { history, durationNs }: Pick<Recording, 'history' | 'durationNs'>,
 ): MessageTrace {
@@ -77,7 +79,11 @@ export function selectMessages(
     ...nearest(far, [violationUs, ...faultsUs], MESSAGES_MAX - close.length),
   ]);
   const messages = all.filter((message) => kept.has(message));
-  return { fromUs: 0, toUs, nodeNames, messages, cuts, omitted: all.length - messages.length };
+  const omitted = all.length - messages.length;
+  const nodes = scene?.example === undefined ? [] : placeOf(scene.example).nodes;
+  const lines = example === undefined ? [] : describeQueries(queries, example, nodes);
+  const trace = { fromUs: 0, toUs, nodeNames, messages, cuts, omitted };
+  return lines.length === 0 ? trace : { ...trace, queries: lines };
 }
 
 function timeOfViolation(

@@ -74,9 +74,10 @@ export function describeLikelihood(result: Explained, word: NodeWord): readonly 
     return [`its faults were not tried one by one; ${usual}`];
   // Each of several faults may stand in for another one. The kill of the final phase is never left out.
   const isFree =
-    hasFailed &&
-    Object.keys(likelihood.without).length <= 1 &&
-    faults.every(({ id }) => id in likelihood.without);
+    faults.length === 0 ||
+    (hasFailed &&
+      Object.keys(likelihood.without).length <= 1 &&
+      faults.every(({ id }) => id in likelihood.without));
   const none = isFree ? 'no fault is needed' : 'no single fault was found to be needed';
   return [
     ...needs,

@@ -77,8 +77,11 @@ function evidenceOf({ result, history }: FailedRun): { ids: readonly string[]; t
   return { ids: faults.map(({ id }) => id), timeNs: to };
 }
 
+/** The faults to try first. If none met the finding, a mistake in the recovery from the last one before it is likely. */
 function suspects(smallest: Smallest): Faults {
-  const { ids } = evidenceOf(smallest.run);
+  const { ids: met, timeNs } = evidenceOf(smallest.run);
+  const last = smallest.run.result.faults.findLast(({ applied = Infinity }) => applied <= timeNs);
+  const ids = met.length > 0 || timeNs === Infinity ? met : [last?.id];
   return performed(smallest).filter(({ id }) => ids.includes(id));
 }
 
@@ -87,11 +90,9 @@ const phaseOf = ({ phases }: Plan, { at = 0 }: PlanFault): PlanPhase | undefined
 
 /** The faults of each phase: first the phase of the evidence, then the earlier phases from last to first, then the later phases. */
 function suspectedGroups(smallest: Smallest): readonly Faults[] {
-  const { plan, run } = smallest;
+  const { plan } = smallest;
   const faults = performed(smallest);
-  const { timeNs } = evidenceOf(run);
-  const last = run.result.faults.findLast(({ applied = Infinity }) => applied <= timeNs);
-  const anchor = suspects(smallest).at(-1) ?? faults.find(({ id }) => id === last?.id);
+  const anchor = suspects(smallest).at(-1) ?? faults.at(-1);
   const place = anchor === undefined ? 0 : faults.indexOf(anchor);
   const keyOf = (fault: PlanFault): unknown =>
     phaseOf(plan, fault) ?? Math.floor((place - faults.indexOf(fault)) / GROUP_SIZE);

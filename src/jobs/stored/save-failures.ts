@@ -9,6 +9,7 @@ import {
   isFailure,
   propertyOf,
   type ShrunkFailure,
+  violatedOf,
 } from '../../harness/judge/failure-groups.ts';
 import { isTimed } from '../../harness/plan/plan.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
@@ -68,13 +69,13 @@ export function saveFailures(
   const saveShrunk = ({ run, plan, isMinimal }: ShrunkRun, property: string): ShrunkFailure => ({
     run: store.save(pathOf('shrunk', run), run).path,
     ...(propertyOf(run.result) !== property && { property: propertyOf(run.result) }),
-    size: sizeOf(plan),
+    size: sizeOf(plan, run.result),
     isMinimal,
     needs: isTimed(plan)
       ? describeLikelihood(run.result, nodeWordOf(plan))
       : [
           [
-            `shrunk to ${sizeOf(plan)}`,
+            `shrunk to ${sizeOf(plan, run.result)}`,
             explanationOf(run.result, nodeWordOf(plan)).circumstance ?? [],
           ]
             .flat()
@@ -89,6 +90,7 @@ export function saveFailures(
       ...{ verdict, property, count: results.length, sentence, seed },
       command: commandLine('replay', argumentsFor(first)),
       ...withObstacles(explanationOf(first, nodeWordOf(run?.plan)), run),
+      ...violatedOf(first, nodeWordOf(run?.plan)),
       ...(shrunk && { shrunk: saveShrunk(shrunk, property) }),
       ...(run && { run: save(run) }),
     };

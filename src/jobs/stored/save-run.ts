@@ -6,6 +6,7 @@ import { nodeWordOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import { ExitCode, hasCounted, type RunResult } from '../../harness/interfaces/result.ts';
+import { violatedOf } from '../../harness/judge/failure-groups.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { type ArgumentsFor, parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
 import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
@@ -174,7 +175,7 @@ export function nodePathsOf(
 export function leadsOf(
   path: string,
   { plan, result, recording }: FinishedRun,
-): Pick<Summary, 'sources' | 'openCommands' | 'debugCommand'> {
+): Pick<Summary, 'sources' | 'queries' | 'openCommands' | 'debugCommand'> {
   const sources = (result.sources ?? []).map(
     ({ file, line, first, lines }) => `${file}:${line}  ${lines[line - first]?.trim()}`,
   );
@@ -187,8 +188,10 @@ export function leadsOf(
   const debugCommand =
     plan.file &&
     debugCommandOf({ plan, result, history: recording.history, events: recording.events });
+  const queries = recording.messageTrace?.queries;
   return {
     ...(sources.length > 0 && { sources }),
+    ...(queries && { queries }),
     ...(openCommands.length > 0 && { openCommands }),
     ...(debugCommand && { debugCommand }),
   };
@@ -222,6 +225,7 @@ export function summarizeRun(
         .map(({ name, count }) => [name, count]),
     ),
     needs: describeLikelihood(result, nodeWordOf(run.plan)),
+    ...violatedOf(result, nodeWordOf(run.plan)),
     ...leadsOf(directory.path, { ...run, result }),
     exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(result.verdict),
     paths: {

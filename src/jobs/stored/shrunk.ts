@@ -29,7 +29,12 @@ export function sizeOf({ clients, faults, behaviour, search }: Plan, result?: Ru
     Object.values(result.counts).reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
   const injected = Math.min(faults.length, result?.faults.length ?? Infinity);
   if (ended === undefined && hasGeneratedOperations({ clients })) return counted(injected, 'fault');
-  return `${counted(injected, 'fault')} and ${counted(Math.min(planned, ended ?? planned), 'operation')}`;
+  // The setup and the final reads still run, and may be what fails.
+  const operations =
+    planned === 0
+      ? 'no generated operations'
+      : counted(Math.min(planned, ended ?? planned), 'operation');
+  return `${counted(injected, 'fault')} and ${operations}`;
 }
 
 /** `isInterrupted`: by the user, and not by the budget. */

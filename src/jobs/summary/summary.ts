@@ -30,6 +30,10 @@ export interface Summary {
   readonly reached?: Readonly<Record<string, number>>;
   /** Which faults a violation needs, if this was measured. */
   readonly needs?: readonly string[];
+  /** Each violated checker with its headline, if there are several. */
+  readonly violated?: readonly string[];
+  /** The statements to services behind the example of a simulated violation. With a shrunk run, they are that run's. */
+  readonly queries?: readonly string[];
   /** The lines of source at which a crash or a broken assertion happened, each as `file:line  text`. */
   readonly sources?: readonly string[];
   /** Commands that open the kept data of services. */

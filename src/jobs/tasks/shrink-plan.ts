@@ -61,7 +61,8 @@ async function shrinkWithin(
     const spentMs = failed === undefined ? first.durationMs : 0;
     const leftMs = Math.max(budgetMs, runsMin * first.durationMs) - spentMs;
     timer ??= setTimeout(() => late.abort(), Math.min(TIMER_MAX_MS, Math.max(0, leftMs)));
-    const size = sizeOf(plan, isSmaller ? undefined : first);
+    // A candidate may still plan more than the first run has performed.
+    const size = sizeOf(plan, first);
     const step = isMinimal ? 'checking which faults are needed' : 'shrinking';
     progress.update(`${step}: ${size} after ${counted(tries, 'run')}`);
   };

@@ -50,13 +50,17 @@ async function withShrunkRun(
   const saved = saveFinished(folder, shrunk.run, { traits: testbed.traits });
   const word = nodeWordOf(plan);
   const needs = describeLikelihood(saved, word);
-  // Faults that only overlapped the example may be innocent. The shrunk run has an example of its own, to which `needs` refers.
-  const instead = `the shrunk run shows which faults it needs, with this example: ${saved.sentence}`;
-  const overlaps = needs.length > 0 && faultsReasonOf(violationsIn(result.checks), recording, word);
+  const paths = { ...summary.paths, shrunk: shownPath(folder.file('report.html')) };
+  // The budget may have ended before the faults were tried.
+  if (needs.length === 0 && saved.faults.length > 0) return { ...summary, paths };
+  // Faults that only overlapped the example may be innocent. The shrunk run has an example of its own.
+  const instead = `the rows below explain the shrunk run, which fails with: ${saved.sentence}`;
+  const overlaps = faultsReasonOf(violationsIn(result.checks), recording, word);
   return {
     ...summary,
     reasons: summary.reasons.map((reason) => (reason === overlaps ? instead : reason)),
-    needs,
-    paths: { ...summary.paths, shrunk: shownPath(folder.file('report.html')) },
+    needs: needs.length > 0 ? needs : ['no fault is needed: the shrunk run has none'],
+    queries: shrunk.run.recording.messageTrace?.queries ?? [],
+    paths,
   };
 }

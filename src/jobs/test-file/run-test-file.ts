@@ -154,13 +154,18 @@ export async function runTestFile(
   const lines = [
     `${title}  ${sentence}`,
     ...reasons.slice(0, options.verbose ? Infinity : REASONS_MAX).map((reason) => `  · ${reason}`),
-    ...(summary.needs ?? []).map((line, index) => `${index === 0 ? 'needs  ' : '       '} ${line}`),
+    ...row('broken', summary.violated),
+    ...row('needs', summary.needs),
+    ...row('queries', summary.queries),
     `report  ${result.report}`,
     `seed    ${seed}`,
     ...replay.slice(0, 1).map((command) => `replay  ${command}`),
   ];
   throw Object.assign(new Error(plainLines(lines.join('\n'))), result);
 }
+
+const row = (label: string, lines: readonly string[] = []): string[] =>
+  lines.map((line, index) => `${(index === 0 ? label : '').padEnd(7)} ${line}`);
 
 const pathOf = (file: string | URL): string =>
   String(file).startsWith('file:') ? fileURLToPath(String(file)) : resolve(String(file));

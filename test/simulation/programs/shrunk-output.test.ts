@@ -12,7 +12,7 @@ test('it names the fault that is needed, and not those that only overlapped', as
   expect(exitCode).toBe(1);
   expect(output).toMatch(/Found a violation.*Duplicate.*shrunk from .* to 1 fault /s);
   expect(output).toMatch(/^needs +kill of node 1 .* needed/m);
-  expect(output).not.toMatch(/ met /);
+  expect(output).not.toMatch(/ met |overlapped/);
   expect(existsSync(run.file('shrunk/report.html'))).toBe(true);
 });
 
@@ -24,6 +24,6 @@ test('it says when no fault is needed', async () => {
 test('a budget of 0 leaves the run as it is', async () => {
   const options = `${OPTIONS} --workload repeats-at-start --shrink-budget 0`;
   const { output } = await runStack(FILE, options);
-  expect(output).toMatch(/ met /);
+  expect(output).toMatch(/Overlap alone does not show/);
   expect(output).not.toContain('shrunk');
 });

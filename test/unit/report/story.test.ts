@@ -23,7 +23,7 @@ function expectWindow({ opening }: ReturnType<typeof payloadOf>, first: number, 
 
 test.each([
   ['the open fault', 19, 20],
-  ['the last fault before', 16, 7.65],
+  ['the symptom, and not at a fault that had ended', 16, 16],
   ['the symptom, if no fault came before', 5, 5],
 ])('the window begins at %s, and the logs at the evidence', (_, symptom, first) => {
   const payload = payloadOf(symptom);

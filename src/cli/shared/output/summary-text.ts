@@ -70,11 +70,12 @@ function groupLines(group: FailureGroup, bugs: readonly string[], hasNeeds: bool
   // The heading has named the bugs that were found.
   const isFound = bugs.length > 0 && statement !== undefined;
   const sentence = isFound ? `${property}: ${statement}` : group.sentence;
+  const others = (group.violated ?? []).slice(1).map((line) => `also broken: ${line}`);
   const [mark] = verdictWords[verdict];
   return [
     `${mark} ${counted(count, 'run')}  ${indented(sentence)}`,
     `  ${command}`,
-    ...[group.detail ?? [], hasNeeds ? faultsOfGroup(group) : []]
+    ...[group.detail ?? [], hasNeeds ? faultsOfGroup(group) : [], others]
       .flat()
       .map((text) => `  · ${indented(text)}`),
   ];
@@ -87,7 +88,7 @@ function reasonLines(summary: Summary, { isVerbose, hidesNotes }: SummaryStyle):
     .map((reason) => `  · ${indented(reason)}`);
   if (isVerbose === true) return lines;
   if (verdict === 'pass' && hidesNotes === true) return [];
-  // The later findings of a violation mostly follow from the first ones.
+  // The later findings of a violation mostly follow from the first ones. The row `broken` has the headline of each.
   const shown = verdict === 'violation' ? 4 : 5;
   if (lines.length <= shown) return lines;
   return [
@@ -124,7 +125,9 @@ function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): st
   const rows = {
     models: isVerbose || failures.length === 0 ? [] : summary.lockstep?.sentence,
     reached: goals.map(([name, count]) => `${formatCount(count)} × ${name}`),
+    broken: summary.violated,
     needs,
+    queries: summary.queries,
     source: summary.sources,
     version: summary.serverVersion,
     ...{ report: paths.report, shrunk: paths.shrunk, logs, data: paths.data },

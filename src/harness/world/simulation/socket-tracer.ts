@@ -12,6 +12,7 @@ import {
   type MessageRecorder,
   type MessageText,
   type TracedMessage,
+  type TracedQuery,
 } from '../../messages/message-trace.ts';
 import {
   describeMessage,
@@ -29,6 +30,8 @@ interface Call extends Link {
   /** The messages that a proxy has yet to pass on. */
   readonly requests: TracedMessage[];
   readonly replies: TracedMessage[];
+  /** Present if a node has dialled a service. */
+  service?: { readonly unanswered: TracedQuery[]; end?: string };
 }
 
 /** A TCP connection. One that a proxy dialled has a call only if it continues one. */
@@ -99,6 +102,8 @@ export class SocketTracer {
     const proxy = remote.narration?.proxy;
     const to = proxy?.target(dialler.dialledPort) ?? this.#endpoints.get(remote) ?? remote.name;
     hop.call = { dialler, from, to, requests: [], replies: [] };
+    if (typeof from === 'number' && remote.narration !== undefined)
+      hop.call.service = { unanswered: [] };
     if (proxy !== undefined) this.#waiting.add(hop.call);
     const link = { from, to };
     if (this.#links.has(linkKey(link))) return;
@@ -133,15 +138,30 @@ export class SocketTracer {
     const held = isRequest ? call.requests : call.replies;
     if (socket.machine.narration?.proxy !== undefined) return held.splice(0, texts.length);
     const messages = texts.map((text) => this.#add(call, isRequest, text));
+    for (const message of messages) this.#pair(call, isRequest, message);
     if (socket.remote.narration?.proxy === undefined) return messages;
     for (const message of messages) held.push(message);
     return [];
+  }
+
+  /** A service replies in the order of the requests. What it sends while no request waits is not a reply. */
+  #pair({ service }: Call, isRequest: boolean, message: TracedMessage): void {
+    if (service === undefined || message.text === '') return;
+    if (isRequest) {
+      const query = { request: message, connection: service };
+      service.unanswered.push(query);
+      this.#recorder.queries.push(query);
+      return;
+    }
+    const query = service.unanswered.shift();
+    if (query !== undefined) query.reply = message;
   }
 
   /** Only an end that a node or a client causes or notices is shown. */
   #ended({ call, dialler }: Hop, socket: Socket, { kind }: Segment): TracedMessage[] {
     if (call?.dialler !== dialler || socket.peer?.isAbandoned === true) return [];
     const text = kind === 'reset' ? 'connection reset' : 'connection closed';
+    if (call.service !== undefined) call.service.end ??= text;
     return [this.#add(call, socket === dialler, { text })];
   }
 

@@ -39,7 +39,7 @@ test('the property comes first, then the faults, then what clients saw', () => {
   ];
   expect(reasonsOf([vote], faults)).toEqual([
     'ZAB protocol broken: a vote',
-    'no fault met server 3 at 9.000 s, with 1 fault open elsewhere; the last one that did was kill of server 3 (1.000 s to 2.000 s)',
+    "no fault met server 3 at 9.000 s, with 1 fault active elsewhere. Overlap alone does not show which of the run's 6 faults are needed",
     'clients saw nothing wrong yet: no check of their answers failed',
     'found by the checker conformance',
   ]);
@@ -48,7 +48,7 @@ test('the property comes first, then the faults, then what clients saw', () => {
 test('a later fault is not named, and the symptom is named once', () => {
   const read = violated('zookeeper-reads', 'contract', { message: 'a read', time: 12 * S });
   expect(reasonsOf([read, vote], [fault('kill', 2, 11, 12)]).slice(1)).toEqual([
-    'no fault had met server 3 by 9.000 s',
+    'no fault met server 3 at 9.000 s',
     'clients saw it as “Wrong answer” (zookeeper-reads): a read',
     'found by the checker conformance',
   ]);
@@ -117,11 +117,28 @@ test.each([
     const [headline, ...others] = reasonsOf([result], faults, history);
     expect(headline).toMatch(/^Duplicate: /);
     expect(others.join('\n')).toMatch(
-      / of process 0 met kill of server 1 \(1.500 s to 3.000 s\)$/m,
+      / of process 0 met kill of server 1 \(1.500 s to 3.000 s\)\. Overlap alone/m,
     );
     expect(others.join()).not.toContain('pause');
   },
 );
+
+test('several duplicates are counted by kind of fault, each once, and no example is singled out', () => {
+  const all = [1, 1, 2, 2, 3, 3];
+  const calls = [...[1, 2, 3].map((value) => ['add', value]), ['read', all], ['read', all]];
+  const history = calls.flatMap(([f, value], at) =>
+    ['invoke', 'ok'].map((type, step) => {
+      const index = 2 * at + step;
+      return { index, time: index * S, process: 0, type, f, value };
+    }),
+  );
+  const check = checkSetFull(pairOperations(history));
+  const faults = [fault('pause', 1, 0.2, 0.4), fault('kill', 1, 0.5, 2.5)];
+  expect(reasonsOf([check], faults, history)[1]).toMatch(
+    /^of the calls behind 3 duplicates, 2 overlapped kill, 1 overlapped pause, 1 overlapped no fault\. /,
+  );
+  expect(reasonsOf([check], [], history)[1]).toMatch(/so none is needed$/);
+});
 
 test('the sentence of a crash has the error and its place, and the story has the stack', () => {
   const frames = ['read (node:fs:1:2)', 'load (file:///srv/main.mjs:12:5)'];
@@ -199,6 +216,6 @@ test('a stale read names no fault from before its latest witness', () => {
   });
   const faults = [fault('pause', 1, 0.5, 1.5), fault('kill', 1, 55, 56), fault('kill', 2, 60, 61)];
   expect(reasonsOf([stale], faults, history)[1]).toBe(
-    'no fault met the calls, but between 50.000 s and 61.000 s server 1 met kill of server 1 (55.000 s to 56.000 s)',
+    "no fault met the calls, but between 50.000 s and 61.000 s server 1 met kill of server 1 (55.000 s to 56.000 s). Overlap alone does not show which of the run's 3 faults are needed",
   );
 });

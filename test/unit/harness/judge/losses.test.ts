@@ -11,7 +11,7 @@ import { violationsIn } from '../../../../src/checker/findings.ts';
 import type { HistoryEntry, Operation } from '../../../../src/checker/history.ts';
 import { pairOperations } from '../../../../src/checker/pairing.ts';
 import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
-import { describeScene } from '../../../../src/harness/judge/finding-text.ts';
+import { describeScene, faultsReasonOf } from '../../../../src/harness/judge/finding-text.ts';
 import { sceneOf } from '../../../../src/harness/judge/scene.ts';
 
 type Step = readonly [f: string, value: unknown, answer?: unknown, more?: Partial<HistoryEntry>];
@@ -107,11 +107,7 @@ test.each([
     [fault('cut', 4.5, 8), fault('kill', 5.5, 6)],
     'before its next surviving write it met cut of server 1 (4.500 s to 8.000 s) and kill',
   ],
-  [
-    'the node before a write that survived',
-    [fault('cut', 0.2, 0.5)],
-    'no fault met it then, and the last one that did was cut',
-  ],
+  ['the node before a write that survived', [fault('cut', 0.2, 0.5)], 'no fault met it then'],
   ['another node', [{ ...fault('kill', 2, 6), nodes: [2] }], 'no fault met it then'],
   ['the node after a write that survived', [fault('kill', 7.1, 8)], 'no fault met it then'],
   ['no connection', [{ ...fault('reset', 2, 6), isMissed: true }], 'no fault met it then'],
@@ -124,23 +120,26 @@ test.each([
   expect(scene.example?.invoke.value).toBe(1);
 });
 
-test('the example stays the first lost write, and the other losses are counted by their faults', () => {
-  const scene = sceneWith(
-    [0, 2, 4],
-    [fault('kill', 3.5, 4), fault('kill', 7.5, 8)].map((one, id) => ({ ...one, id: `${id}` })),
-  );
-  expect(describeScene(scene, 'server')).toMatch(
-    /3 such places, of which 2 met kill, 1 met no fault$/,
-  );
+test('the example stays the first lost write', () => {
+  const scene = sceneWith([0, 2, 4], [fault('kill', 3.5, 4), fault('kill', 7.5, 8)]);
   expect([scene.from, scene.to]).toEqual([2e9, 3.5e9]);
 });
 
-test('a loss without an end names the faults around its first write', () => {
-  const adds = [1, 2, 3, 4, 5].map((value): Step => ['add', value]);
-  const history = historyOf([...adds, ['read', undefined, [1], final(1)]]);
-  const [finding] = violationsIn([checkSetFull(pairOperations(history))]);
-  const faults = [fault('cut', 0.2, 0.5), fault('pause', 3.2, 3.5), fault('kill', 6.2, 6.5)];
-  expect(describeScene(sceneOf(finding, { history, faults }, 0), 'server')).toMatch(
-    /its beginning lies between cut of server 1 .* and pause of server 1 \(3.200 s to 3.500 s\)$/,
+function reasonWith(kept: number[], faults: FaultRecord[]): string | undefined {
+  const adds = [0, 1, 2, 3, 4, 5].map((value): Step => ['add', value]);
+  const history = historyOf([...adds, ['read', null, kept, final(1)]]);
+  const findings = violationsIn([checkSetFull(pairOperations(history))]);
+  return faultsReasonOf(findings, { history, faults }, 'server');
+}
+
+test('several streaks of lost writes are only counted by their faults', () => {
+  expect(reasonWith([0, 2, 4], [fault('kill', 3.5, 4), fault('kill', 7.5, 8)])).toMatch(
+    /^the writes were lost in 3 streaks, of which 2 overlapped kill, 1 overlapped no fault\. /,
   );
+});
+
+test('a fault that was only near a loss is not named', () => {
+  const reason = reasonWith([0], [fault('cut', 0.2, 0.5), fault('pause', 3.2, 3.5)]);
+  expect(reason).toContain('no fault met it then');
+  expect(reason).not.toMatch(/cut|pause/);
 });

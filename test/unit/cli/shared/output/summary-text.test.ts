@@ -116,6 +116,16 @@ test('one failed run shows four reasons, and its complete command first', () => 
   ]);
 });
 
+test('every violated checker is printed, however many reasons are left to the report', () => {
+  const violated = Array.from({ length: 9 }, (_, index) => `checker-${index}: Lost`);
+  const failures = [{ ...red.failures[0], violated }];
+  const texts = [
+    summaryText({ ...single('violation', 'Lost.'), violated }),
+    summaryText({ ...red, failures }),
+  ];
+  for (const text of texts) for (const line of violated.slice(1)) expect(text).toContain(line);
+});
+
 test('a planted bug is found or missed, and never passes', () => {
   const textOf = (verdict) => summaryText(single(verdict, 'Seen.', ['bug'])).trim();
   expect(textOf('violation')).toBe('✓ FOUND  The planted bug bug\n✕ VIOLATION  Seen.');

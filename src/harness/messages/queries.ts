@@ -1,0 +1,57 @@
+/** Chooses the few statements to services that are behind the example of a violation, and words them for the terminal. */
+
+import { counted } from '../../base/counted.ts';
+import { shortened } from '../../base/plain-text.ts';
+import { formatTime } from '../../checker/report.ts';
+import { type Example, mentionsOf, wordsOfMessage } from './mentions.ts';
+import type { TracedMessage, TracedQuery } from './message-trace.ts';
+
+const QUERIES_MAX = 8;
+/** So many statements before the first one without a reply are shown. */
+const LEAD_MAX = 3;
+const REPLY_MAX = 60;
+
+const isUnanswered = ({ reply }: TracedQuery): boolean => (reply?.arrivedUs ?? null) === null;
+const timeOf = ({ request }: TracedQuery): number => request.sentUs * 1000;
+const textOf = ({ text, detail }: TracedMessage): string => (detail ? `${text}  ${detail}` : text);
+
+/** Returns a heading and a line for each statement, or nothing. `nodes` are those that took part in the example. */
+export function describeQueries(
+  queries: readonly TracedQuery[],
+  example: Example,
+  nodes: readonly number[],
+): readonly string[] {
+  const carrying = [...mentionsOf(example, queries, ({ request }) => wordsOfMessage(request))];
+  const until = Math.max(example.to, ...carrying.map(timeOf));
+  // A COMMIT does not have the value, but the loss of its reply may be what went wrong.
+  const isBehind = (query: TracedQuery): boolean =>
+    carrying.includes(query) ||
+    (isUnanswered(query) &&
+      timeOf(query) <= until &&
+      carrying.some((one) => one.connection === query.connection && timeOf(one) <= timeOf(query)));
+  const isDuring = (query: TracedQuery): boolean =>
+    example.from <= timeOf(query) &&
+    timeOf(query) <= example.to &&
+    (nodes.length === 0 || nodes.some((node) => node === query.request.from));
+  const chosen = queries.filter(carrying.length > 0 ? isBehind : isDuring);
+  if (chosen.length === 0) return [];
+  const first = Math.min(chosen.findIndex(isUnanswered) - LEAD_MAX, chosen.length - QUERIES_MAX);
+  const shown = chosen.slice(Math.max(0, first)).slice(0, QUERIES_MAX);
+  const share = shown.length < chosen.length ? `${shown.length} of ` : '';
+  const subject = carrying.length > 0 ? `for the value ${example.word}` : 'during the call';
+  return [`${share}${counted(chosen.length, 'statement')} ${subject}:`, ...shown.map(lineOf)];
+}
+
+function lineOf(query: TracedQuery): string {
+  const { request } = query;
+  return `${formatTime(timeOf(query))}  node ${request.from} → ${request.to}  ${textOf(request)}  ⇒ ${outcomeOf(query)}`;
+}
+
+function outcomeOf(query: TracedQuery): string {
+  const { request, reply, connection } = query;
+  const answer = reply && shortened(textOf(reply), REPLY_MAX);
+  if (answer !== undefined && !isUnanswered(query)) return answer;
+  const end = connection.end === undefined ? '' : `, ${connection.end}`;
+  if (answer !== undefined) return `${answer} (REPLY LOST${end})`;
+  return `(${request.arrivedUs === null ? 'NEVER ARRIVED' : 'NO REPLY'}${end})`;
+}
