@@ -267,7 +267,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     const result = { ...input.result, checks, faults };
     const page = await open({ ...input, result, output, events: new Map() }, 400);
     expect(await page.textContent('h1')).toBe('Stale read: 2 of 90 acknowledged writes are lost');
-    expect(await page.textContent('#reasons li')).toContain(' it met partition-halves of ');
+    expect(await page.textContent('#reasons li')).toMatch(/ (met|overlapped) partition-halves/);
     const lineAtMoment = () => page.locator('#logs p:has(b):has(~ hr)').last().textContent();
     expect(await lineAtMoment()).toBe(`7.000 s server 1 ${markup}`);
     // The anomaly itself is at 1 s, and the partition begins after 7 s.

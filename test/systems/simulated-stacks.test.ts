@@ -19,6 +19,7 @@ test('a double charge repeats exactly, shrinks to one fault, and names its serve
     `${SIMULATED} --nemesis db-lose-reply,db-delay --time-limit 4s`,
   );
   expect(output).toContain('took effect more than once');
+  expect(output).toMatch(/^queries .*INSERT.*⇒ COMMIT \(REPLY LOST, connection reset\).*INSERT/ms);
   expect(verified().map(({ evidence }) => evidence)).toContain('node 1 lost the reply to COMMIT');
   const { messages } = JSON.parse(readFileSync(run.file('messages.json'), 'utf8'));
   expect(messages).toContainEqual(

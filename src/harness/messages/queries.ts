@@ -23,12 +23,19 @@ export function describeQueries(
 ): readonly string[] {
   const carrying = [...mentionsOf(example, queries, ({ request }) => wordsOfMessage(request))];
   const until = Math.max(example.to, ...carrying.map(timeOf));
-  // A COMMIT does not have the value, but the loss of its reply may be what went wrong.
-  const isBehind = (query: TracedQuery): boolean =>
-    carrying.includes(query) ||
-    (isUnanswered(query) &&
-      timeOf(query) <= until &&
-      carrying.some((one) => one.connection === query.connection && timeOf(one) <= timeOf(query)));
+  // A COMMIT does not have the value, but the loss of its reply may be what went wrong. Later losses only follow from the first.
+  const losses = carrying.flatMap(
+    (one) =>
+      queries.find(
+        (query) =>
+          query.connection === one.connection &&
+          timeOf(one) <= timeOf(query) &&
+          timeOf(query) <= until &&
+          isUnanswered(query),
+      ) ?? [],
+  );
+  const behind = new Set([...carrying, ...losses]);
+  const isBehind = (query: TracedQuery): boolean => behind.has(query);
   const isDuring = (query: TracedQuery): boolean =>
     example.from <= timeOf(query) &&
     timeOf(query) <= example.to &&

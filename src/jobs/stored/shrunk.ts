@@ -47,7 +47,10 @@ export function describeShrunk(
   const stop = isInterrupted ? 'interrupted' : 'stopped by the budget';
   const end = shrunk.isMinimal ? '' : `, ${stop}`;
   const runs = counted(shrunk.tries, 'run');
-  return `shrunk from ${sizeOf(plan, first)} to ${sizeOf(shrunk.plan, shrunk.run?.result)} in ${runs}${end}`;
+  const before = sizeOf(plan, first);
+  const after = sizeOf(shrunk.plan, shrunk.run?.result);
+  if (before === after && !shrunk.isMinimal) return `still ${before} after ${runs}${end}`;
+  return `shrunk from ${before} to ${after} in ${runs}${end}`;
 }
 
 export function nothingToShrink({ verdict }: RunResult, where: string): UsageError {

@@ -1,5 +1,6 @@
 /** Stores a run that is judged by itself. A simulated violation of a test file is shrunk before it is printed. */
 
+import { counted } from '../../base/counted.ts';
 import { nodeWordOf } from '../../base/node-word.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { faultsReasonOf } from '../../harness/judge/finding-text.ts';
@@ -52,7 +53,11 @@ async function withShrunkRun(
   const needs = describeLikelihood(saved, word);
   const paths = { ...summary.paths, shrunk: shownPath(folder.file('report.html')) };
   // The budget may have ended before the faults were tried.
-  if (needs.length === 0 && saved.faults.length > 0) return { ...summary, paths };
+  if (needs.length === 0 && saved.faults.length > 0) {
+    const left = counted(saved.faults.length, 'fault');
+    const unknown = `not known: shrinking stopped with ${left} left, before it tried the run without each. Run \`shrink\``;
+    return { ...summary, needs: [unknown], paths };
+  }
   // Faults that only overlapped the example may be innocent. The shrunk run has an example of its own.
   const instead = `the rows below explain the shrunk run, which fails with: ${saved.sentence}`;
   const overlaps = faultsReasonOf(violationsIn(result.checks), recording, word);

@@ -72,7 +72,9 @@ export interface TestFileResult {
 /** The last line of `--json`. */
 interface Summary extends Omit<TestFileResult, 'report'> {
   readonly reasons: readonly string[];
+  readonly violated?: readonly string[];
   readonly needs?: readonly string[];
+  readonly queries?: readonly string[];
   readonly paths: { readonly report?: string; readonly result: string };
 }
 

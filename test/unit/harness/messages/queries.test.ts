@@ -21,6 +21,7 @@ test('it shows the statements with the value, and a lost reply on their connecti
     query(1100, 'INSERT 77', { connection }),
     query(1150, 'INSERT 770', { isLost: true }),
     query(1200, 'COMMIT', { connection, isLost: true }),
+    query(1300, 'INSERT 78', { connection, isLost: true }),
     query(3000, 'INSERT 77', { node: 2 }),
   ];
   expect(describeQueries(queries, EXAMPLE, [1])).toEqual([
