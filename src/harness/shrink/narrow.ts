@@ -81,7 +81,7 @@ function evidenceOf({ result, history }: FailedRun): { ids: readonly string[]; t
 function suspects(smallest: Smallest): Faults {
   const { ids: met, timeNs } = evidenceOf(smallest.run);
   const last = smallest.run.result.faults.findLast(({ applied = Infinity }) => applied <= timeNs);
-  const ids = met.length > 0 || timeNs === Infinity ? met : [last?.id];
+  const ids = met.length > 0 ? met : [last?.id];
   return performed(smallest).filter(({ id }) => ids.includes(id));
 }
 
@@ -92,7 +92,7 @@ const phaseOf = ({ phases }: Plan, { at = 0 }: PlanFault): PlanPhase | undefined
 function suspectedGroups(smallest: Smallest): readonly Faults[] {
   const { plan } = smallest;
   const faults = performed(smallest);
-  const anchor = suspects(smallest).at(-1) ?? faults.at(-1);
+  const anchor = suspects(smallest).at(-1);
   const place = anchor === undefined ? 0 : faults.indexOf(anchor);
   const keyOf = (fault: PlanFault): unknown =>
     phaseOf(plan, fault) ?? Math.floor((place - faults.indexOf(fault)) / GROUP_SIZE);

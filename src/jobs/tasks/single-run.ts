@@ -59,13 +59,15 @@ async function withShrunkRun(
     return { ...summary, needs: [unknown], paths };
   }
   // Faults that only overlapped the example may be innocent. The shrunk run has an example of its own.
-  const instead = `the rows below explain the shrunk run, which fails with: ${saved.sentence}`;
+  const queries = shrunk.run.recording.messageTrace?.queries ?? [];
+  const rows = queries.length === 0 ? 'the row `needs` is' : 'the rows `needs` and `queries` are';
+  const instead = `${rows} about the shrunk run, which fails with: ${saved.sentence}`;
   const overlaps = faultsReasonOf(violationsIn(result.checks), recording, word);
   return {
     ...summary,
     reasons: summary.reasons.map((reason) => (reason === overlaps ? instead : reason)),
     needs: needs.length > 0 ? needs : ['no fault is needed: the shrunk run has none'],
-    queries: shrunk.run.recording.messageTrace?.queries ?? [],
+    queries,
     paths,
   };
 }
