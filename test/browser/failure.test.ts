@@ -313,7 +313,8 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
   it('does not blame a fault that was over', async () => {
     const page = await open(failing({ time: 15 * S }), 1200);
     const [faults] = await page.locator('#reasons li').allTextContents();
-    expect(faults).toMatch(/^No fault met .*15\.000 s.* partition-halves/);
+    expect(faults).toMatch(/^No fault met .*15\.000 s/);
+    expect(faults).not.toContain('partition-halves');
     expect(await page.locator('.side').count()).toBe(0);
     await page.close();
   });
