@@ -22,6 +22,20 @@ export class FileData {
     return this.#sizeBytes;
   }
 
+  /** The space that the file takes: whole pages, without holes. */
+  get usedBytes(): number {
+    return this.#pages.size * PAGE_BYTES;
+  }
+
+  /** How much a write would add to `usedBytes`. */
+  growthBytes(offset: number, sizeBytes: number): number {
+    let bytes = 0;
+    for (let number = pageAt(offset); number * PAGE_BYTES < offset + sizeBytes; number++) {
+      if (!this.#pages.has(number)) bytes += PAGE_BYTES;
+    }
+    return bytes;
+  }
+
   /** Returns a copy, which is shorter at the end of the file. */
   read(offset: number, sizeBytes: number): Uint8Array {
     const bytes = new Uint8Array(Math.max(0, Math.min(sizeBytes, this.#sizeBytes - offset)));

@@ -244,6 +244,7 @@ export class FileSystem {
   }
 
   #change(...edits: NameEdit[]): void {
+    const replaced = edits.map(([directory, name]) => directory.entries.get(name));
     for (const [directory, name, inode] of edits) {
       const old = directory.entries.get(name);
       if (old !== undefined) old.links--;
@@ -255,7 +256,8 @@ export class FileSystem {
       inode.links++;
       if (inode.kind === 'directory') inode.parent = directory;
     }
-    this.#journal.add(edits);
+    const removed = replaced.find((inode) => inode?.links === 0);
+    this.#journal.add(edits, removed?.kind === 'file' ? removed.data.usedBytes : 0);
     this.onChange?.();
   }
 }

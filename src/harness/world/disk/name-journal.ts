@@ -9,17 +9,24 @@ type NameChange = readonly NameEdit[];
 
 /** A journal is written out when it is full. Until then it keeps removed files in memory. */
 const MAX_CHANGES = 4096;
+const MAX_REMOVED_BYTES = 256 * 1024 * 1024;
 
 export class NameJournal {
   readonly #rules: CrashRules;
   #changes: NameChange[] = [];
+  /** The size of the files that were removed since the journal was last empty. */
+  #removedBytes = 0;
 
   constructor(rules: CrashRules) {
     this.#rules = rules;
   }
 
-  add(change: NameChange): void {
-    if (this.#changes.length >= MAX_CHANGES) this.flushAll();
+  /** `removedBytes`: the size of the file that loses its last name in this change. */
+  add(change: NameChange, removedBytes: number): void {
+    if (this.#changes.length >= MAX_CHANGES || this.#removedBytes > MAX_REMOVED_BYTES)
+      this.flushAll();
+    if (this.#changes.length === 0) this.#removedBytes = 0;
+    this.#removedBytes += removedBytes;
     this.#changes.push(change);
   }
 

@@ -3,6 +3,7 @@
 import real from 'node:fs';
 import { FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
 import type { Inode, RegularFile } from '../disk/inode.ts';
+import { reserveSpace } from './disk-limit.ts';
 import {
   atPlace,
   changeable,
@@ -144,6 +145,11 @@ export function failOddly(name: 'close' | 'fstat'): void {
 export const countOpenFiles = (): number =>
   [...descriptors().keys()].filter((fd) => fd >= FIRST_DESCRIPTOR).length;
 
+const openOnDisk = (): Inode[] =>
+  [...descriptors().values()]
+    .filter(({ source }) => source === undefined)
+    .map(({ inode }) => inode);
+
 const isGiven = (position: Position): boolean =>
   (typeof position === 'bigint' || Number.isSafeInteger(position)) && Number(position) >= 0;
 
@@ -170,6 +176,7 @@ export function writeBytes(fd: number, bytes: Uint8Array, position?: Position): 
   const offset = flags & O_APPEND ? inode.data.sizeBytes : asked;
   const sizeBytes = syscall('write', bytes, (odd) => {
     const taken = bytes.subarray(0, movedBytes(odd, bytes.length));
+    reserveSpace(inode, inode.data.growthBytes(offset, taken.length), openOnDisk);
     disk().write(inode, offset, taken);
     return taken.length;
   });

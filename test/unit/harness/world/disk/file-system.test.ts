@@ -36,6 +36,20 @@ test('a sparse file has the bytes of a plain one, and the flushed ones after a t
   }
 });
 
+test('the journal is written out before it keeps much more than 256 MiB of removed files', () => {
+  const files = new FileSystem('ordered', () => 0);
+  const mebibyte = new FileData();
+  mebibyte.write(0, new Uint8Array(2 ** 20));
+  const replace = () => {
+    files.createFile(files.locate('new'), {}, mebibyte);
+    files.rename(files.locate('new'), files.locate('state'));
+  };
+  for (let count = 0; count < 250; count++) replace();
+  expect(files.root.durableEntries.size).toBe(0);
+  for (let count = 0; count < 10; count++) replace();
+  expect([...files.root.durableEntries.keys()]).toEqual(['state']);
+});
+
 test.each(['strict', 'ordered'] as const)(
   '%s directories stay a tree with right counts of links',
   (rules) => {
