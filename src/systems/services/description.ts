@@ -40,6 +40,8 @@ export interface ServiceDescription
   readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
   readonly protocol?: Protocol;
   readonly refusals?: Refusals;
+  /** The script of `Watchdog` that removes the shared memory of a killed server. */
+  readonly removeSharedMemory?: string;
   /** Makes the password of a real run. */
   makePassword?(): string | undefined;
   /** How long a connection is idle before the server sends a keep-alive probe. */

@@ -89,6 +89,28 @@ postgres -k '' "$@" &
 trap 'kill -INT $!; wait $!; exit' TERM
 wait $!`;
 
+/**
+ * A server maps only shared memory that it has made. The inode of a System V segment is its id. The control segment, which begins
+ * with the number 0x9a503d32, also has the numbers of the segments that no process had mapped.
+ */
+const REMOVE_SHARED_MEMORY = `while read -r _ _ _ _ inode path _; do
+  case $path in
+    /SYSV*) echo "segment $inode" ;;
+    /dev/shm/PostgreSQL.*) echo "file $path" ;;
+  esac
+done | sort -u | while read -r kind name; do
+  if [ "$kind" = segment ]; then
+    ipcrm -m "$name"
+    continue
+  fi
+  if [ "$(od -An -tx4 -N4 "$name")" = ' 9a503d32' ]; then
+    for number in $(od -An -tu4 "$name"); do
+      [ ! -e "/dev/shm/PostgreSQL.$number" ] || rm -f "/dev/shm/PostgreSQL.$number"
+    done
+  fi
+  rm -f "$name"
+done`;
+
 /** PostgreSQL refuses to run as root. */
 const openScript = (
   database: string,
@@ -124,6 +146,7 @@ export function postgres(
     port: 5432,
     protocol: postgresProtocol,
     makePassword: randomPassword,
+    removeSharedMemory: REMOVE_SHARED_MEMORY,
     keepAliveMs: (at) => askKeepAliveMs(at, database),
     orphanNote: (orphans) => orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
     refusals: postgresRefusals(() => database),

@@ -32,7 +32,7 @@ import { type Login, type Protocol, readerOf, type ServiceDescription } from './
 import { endAtNextProbe } from './keep-alive.ts';
 
 const START_MS = 120_000;
-/** A server that is killed at the end may leave shared memory behind. */
+/** At the end, a server gets this long to stop and clean up by itself. */
 const STOP_MS = 2000;
 /** Of more messages, the older half is dropped. */
 const MESSAGES_MAX = 400_000;
@@ -48,7 +48,7 @@ const placeOf = (
 });
 
 async function worldOf(
-  { port, image, program, ping }: ServiceDescription,
+  { port, image, program, ping, removeSharedMemory }: ServiceDescription,
   run: ServiceRun,
   password: string | undefined,
 ): Promise<RealWorld> {
@@ -62,7 +62,7 @@ async function worldOf(
   });
   const system = systemIn(defined);
   const options = { system, cluster: clusterFor(system, 1), seed: `${run.seed}-${run.name}` };
-  if (image === undefined) return new ProcessWorld(options);
+  if (image === undefined) return new ProcessWorld({ ...options, removeSharedMemory });
   return await makeImageWorld(options, run.print, true);
 }
 

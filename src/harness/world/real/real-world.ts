@@ -94,6 +94,8 @@ export interface RealWorldOptions {
   readonly diskProgram?: readonly string[];
   /** The same for the proxies in the namespace of a node. */
   readonly interceptorProgram?: readonly string[];
+  /** For processes that leave shared memory behind when they are killed: the script of `Watchdog` that removes it. */
+  readonly removeSharedMemory?: string | undefined;
 }
 export type LinkState = Extract<ProbeResult, { probe: 'link' }>['state'];
 
@@ -233,8 +235,9 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   /** It ends the processes that are left when the world stops. If the harness dies, it also removes a temporary directory. */
   protected watchdog(): Watchdog {
-    const isTemporary = this.#options.directory === undefined;
-    this.#watchdog ??= new Watchdog(isTemporary ? this.directory : undefined);
+    const { directory, removeSharedMemory } = this.#options;
+    const temporary = directory === undefined ? this.directory : undefined;
+    this.#watchdog ??= new Watchdog(temporary, removeSharedMemory);
     return this.#watchdog;
   }
 

@@ -186,6 +186,7 @@ export class ServerProcess implements RealServer {
   /** SIGKILL; calls back when all processes are gone. */
   kill(done: (error?: string) => void, afterChanges = 0): void {
     const child = this.#child;
+    this.#options.watchdog?.noteSharedMemory(() => this.#processes());
     if (afterChanges > 0 && child?.pid !== undefined) {
       this.#killed.add(child);
       void killAfterChanges(child.pid, this, afterChanges).then(() => this.kill(done));
