@@ -90,7 +90,7 @@ export async function drive<
       carryOut(new Attempt(setup, one, seed), audit);
     const behaviour = source.behaviour(index, seed);
     const attempt = new Attempt(setup, behaviour, seed);
-    // As in `simulate`, the first seed runs twice, to find what escapes the simulation.
+    // The first seed runs twice, to find what escapes the simulation.
     const audit = index === 0 && !isReal ? new Audit() : undefined;
     let failure = await carryOut(attempt, audit);
     if (audit !== undefined) failure ??= await retry(behaviour, audit);

@@ -43,10 +43,6 @@ test.each([
     "require('fs').writeFileSync('a.json', '1'); require(process.cwd() + '/a')",
   ],
   ['a write to', "require('fs').writeFileSync(__filename, '')"],
-  [
-    'two runs of one seed differ',
-    "console.log(new (require('async_hooks').AsyncResource)('a').asyncId())",
-  ],
 ])('names %s, also if the program catches the error', async (what, code) => {
   const filled = code.replace('PORT', `${port()}`);
   const file = written(`\ntry { ${filled} } catch {}`);
@@ -72,6 +68,32 @@ test.each([
   });
   expect(await outputOf(written(`console.log(${code})`))).toEqual([output]);
   expect(new Date(0).getHours()).toBe(9);
+});
+
+test('a passing seed runs once, and a failing seed twice', async () => {
+  const seeds: string[] = [];
+  const run = simulate({ runs: 3 }, ({ seed }) => {
+    seeds.push(seed);
+    if (seed === '1-1') throw new Error('planted');
+  });
+  await expect(run).rejects.toThrow(/^seed 1-1: planted\nRepeat it with { seed: '1-1' }.$/);
+  expect(seeds).toEqual(['1', '1-1', '1-1']);
+});
+
+test('a failure that does not repeat exactly names the first difference', async () => {
+  const file = written(`
+    console.log(new (require('async_hooks').AsyncResource)('a').asyncId());
+    throw new Error('planted');`);
+  const run = simulate({}, (sim) => sim.spawn(file) && sim.sleep(10));
+  await expect(run).rejects.toThrow(
+    /planted.*A replay may differ from this run: two runs of one seed differ.*app.cjs:2/s,
+  );
+});
+
+test('a failure that does not come again says so', async () => {
+  let count = 0;
+  const run = simulate({}, () => expect(count++).toBe(1));
+  await expect(run).rejects.toThrow('a second run of this seed passed');
 });
 
 test('a native class of a later Node.js is refused before any program runs', async () => {

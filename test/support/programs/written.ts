@@ -2,8 +2,12 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
-import { type SimulateOptions, simulate } from '../../../src/harness/world/programs/simulate.ts';
+import { expect, onTestFinished } from 'vitest';
+import {
+  type SimulateOptions,
+  type Simulation,
+  simulate,
+} from '../../../src/harness/world/programs/simulate.ts';
 
 export function written(source: string, name = 'app.cjs'): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'umpire-program-')));
@@ -26,12 +30,17 @@ export function project(app: string, system = "module: './app.mjs'", start = '')
   return folder;
 }
 
-/** Simulates the program until it ends. */
+/** Simulates the program until it ends, and checks that the first seed repeats. */
 export async function outputOf(file: string, options: SimulateOptions = {}): Promise<string[]> {
-  const runs = await simulate(options, async (sim) => {
+  const script = async (sim: Simulation) => {
     const program = sim.spawn(file);
     await sim.until(() => program.exit);
     return program.output.join('\n');
-  });
+  };
+  const runs = await simulate(options, script);
+  const [again] = await simulate({ ...options, runs: 1 }, script);
+  const withoutStacks = (text = '') => text.replace(/(\n|\\n) +(at |\.\.\. ).*/g, '');
+  expect(again?.traceHash).toBe(runs[0]?.traceHash);
+  expect(withoutStacks(again?.value)).toBe(withoutStacks(runs[0]?.value));
   return runs.map(({ value }) => value);
 }

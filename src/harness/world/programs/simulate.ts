@@ -91,7 +91,7 @@ const LAST_LINES = 20;
 
 /**
  * Runs ordinary Node programs on a simulated clock, network and disk. It rejects at the first seed that fails, and names it.
- * The first seed runs twice, to find what escapes the simulation.
+ * A seed that fails runs a second time, to check that it repeats the failure.
  *
  * @example
  * ```ts
@@ -113,18 +113,30 @@ export async function simulate<T>(
   if (typeof script !== 'function') throw new TypeError('simulate() takes options and a function');
   checkOptions('simulate', options);
   const { seed = '1' } = options;
-  const run = async (own: string, audit?: Audit, isSilent = false): Promise<ScriptRun<T>> => {
+  const runs: ScriptRun<T>[] = [];
+  for (let index = 0; index < (options.runs ?? 1); index++) {
+    const own = { ...options, seed: index === 0 ? seed : `${seed}-${index}` };
+    const audit = new Audit({ watchesResources: index === 0 });
     const printed: string[] = [];
-    const end = await tryScript({ ...options, seed: own }, script, printed, audit);
-    if ('error' in end) throw withSeed(end.error, own, end.lines);
-    if (!isSilent) for (const line of printed) console.log(line);
-    return end;
-  };
-  const audit = new Audit();
-  await run(seed, audit, true);
-  const runs = [await run(seed, audit)];
-  while (runs.length < (options.runs ?? 1)) runs.push(await run(`${seed}-${runs.length}`));
+    const end = await tryScript(own, script, printed, audit);
+    if ('error' in end) {
+      const difference = end.isOfSimulator ? undefined : await differenceOf(own, script, audit);
+      throw withSeed(end, own.seed, difference);
+    }
+    for (const line of printed) console.log(line);
+    runs.push(end);
+  }
   return runs;
+}
+
+/** Repeats a failed run. Returns undefined if the seed gives the same run again. */
+async function differenceOf<T>(
+  options: SimulateOptions & { readonly seed: string },
+  script: Script<T>,
+  audit: Audit,
+): Promise<string | undefined> {
+  const end = await tryScript(options, script, [], audit);
+  return 'error' in end ? audit.failure : 'a second run of this seed passed.';
 }
 
 /** Node drains no promises inside a promise reaction, so a run needs a turn of the real event loop. */
@@ -247,12 +259,17 @@ function runScript<T>(
 }
 
 /** The error stays the same object, so that a test runner still shows the values of an assertion. */
-function withSeed(thrown: unknown, seed: string, lines: readonly string[]): Error {
+function withSeed(
+  { error: thrown, lines }: ScriptFailure,
+  seed: string,
+  difference: string | undefined,
+): Error {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   const output = lines.length === 0 ? [] : ['The last output:', ...lines];
   const text = [
     `seed ${seed}: ${error.message}`,
     `Repeat it with { seed: '${seed}' }.`,
+    ...(difference === undefined ? [] : [`A replay may differ from this run: ${difference}`]),
     ...output,
   ].join('\n');
   const message = withoutCommands(text);
