@@ -41,6 +41,8 @@ export interface RunSettings {
   readonly signal?: AbortSignal;
   /** See `Preparation.filesFolder`. */
   readonly filesFolder?: string | undefined;
+  /** Gets the function that judges a run of `runPlan`, when the world has stopped. Default: it is called at once. */
+  readonly onStopped?: ((judge: () => void) => void) | undefined;
 }
 
 export interface RunOutcome {
@@ -59,8 +61,11 @@ export function runPlan(
   done: (outcome: RunOutcome) => void,
 ): () => RunStatus {
   const startedMs = settings.now();
-  const finish = (recording: Recording, fingerprint: Fingerprint): void =>
-    done(outcomeOf(plan, workload, { world, recording, fingerprint }, settings, startedMs));
+  const { onStopped = (judgeRun) => judgeRun() } = settings;
+  const finish = (recording: Recording, fingerprint: Fingerprint): void => {
+    const ended = { world, recording, fingerprint };
+    onStopped(() => done(outcomeOf(plan, workload, ended, settings, startedMs)));
+  };
   return interpret(plan, world, workload, finish, settings);
 }
 

@@ -8,13 +8,19 @@ import type { Engine } from '../engine/engine.ts';
 import { describeNodes, type FinishedRun, type RunContext } from '../engine/run-context.ts';
 import type { WorkerPool } from '../engine/worker-pool.ts';
 import { type RunAllOptions, runAll } from './run-all.ts';
+import type { RunGroup } from './run-group.ts';
 
-export function carryOut(plan: Plan, world: WorldName, context: RunContext): Promise<FinishedRun> {
+export function carryOut(
+  plan: Plan,
+  world: WorldName,
+  context: RunContext,
+  group?: RunGroup,
+): Promise<FinishedRun> {
   const { workload, seed } = plan;
   const subject = plan.search?.name ?? describeNodes(plan);
   if (world === 'simulation')
     context.progress.update(`simulation  ${workload}, ${subject}, seed ${seed}`);
-  return runOne(plan, { world }, context);
+  return runOne(plan, { world, group }, context);
 }
 
 export function simulateIn(

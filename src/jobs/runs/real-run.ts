@@ -16,17 +16,20 @@ import {
   type RunContext,
 } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
+import type { RunGroup } from './run-group.ts';
 
 export async function runForReal(
   plan: Plan,
   name: RealWorldName,
   context: RunContext,
+  group?: RunGroup,
 ): Promise<FinishedRun> {
   const { testbed, signal, progress, commit, debug } = context;
   const title = `${plan.workload}, ${describeNodes(plan)} in ${describeWorld(name)}`;
   progress.update(`starting ${title}`, { share: 0 });
   const startedMs = performance.now();
   let timer: NodeJS.Timeout | undefined;
+  const member = group?.join();
   try {
     const engine = await testbed.importEngine(plan.zoo ?? []);
     const workload = engine.workloads.get(plan.workload) as Runnable;
@@ -37,7 +40,13 @@ export async function runForReal(
     }
     const nodeFiles = plan.file === undefined ? undefined : holdNodeFiles();
     let run = await new Promise<FinishedRun>((resolve) => {
-      const settings = { now: () => Date.now(), commit, signal, filesFolder: nodeFiles };
+      const settings = {
+        now: () => Date.now(),
+        commit,
+        signal,
+        filesFolder: nodeFiles,
+        onStopped: member?.ended,
+      };
       const status = engine.runPlan(plan, world, workload, settings, resolve);
       const said = new Set<string>();
       const sayOnce = (words: string, text: string | undefined): void => {
@@ -47,6 +56,7 @@ export async function runForReal(
       };
       timer = setInterval(() => {
         const now = status();
+        if (now.operations > 0) member?.started();
         sayOnce('No operation has succeeded so far: ', now.errors);
         sayOnce('A violation is certain, so the run ends early. ', now.violation);
         const spentMs = performance.now() - startedMs;
@@ -65,6 +75,7 @@ export async function runForReal(
     return run;
   } finally {
     clearInterval(timer);
+    member?.ended();
   }
 }
 

@@ -20,6 +20,7 @@ import { lazyRecording } from '../engine/lazy-recording.ts';
 import { cores, type FinishedRun, openPool, type RunContext } from '../engine/run-context.ts';
 import type { WorkerPool } from '../engine/worker-pool.ts';
 import { runForReal } from './real-run.ts';
+import type { RunGroup } from './run-group.ts';
 
 /** The caller may add members of its own. They come back with the run. Without `keep`, the run has its recording. */
 export interface RunTask
@@ -44,6 +45,8 @@ export interface RunAllOptions {
   readonly workers?: number;
   /** The workers that simulate. They stay open. Default: new ones, with the planted bugs of the first plan. */
   readonly pool?: WorkerPool<Engine> | undefined;
+  /** The runs on real servers that these overlap with. */
+  readonly group?: RunGroup | undefined;
   /** Replaces the time limit that each run gets from its plan. */
   readonly limitMs?: number;
 }
@@ -106,7 +109,8 @@ export async function* runAll<Task extends RunTask>(
       let run: Ended;
       if (world === 'simulation') run = await simulate(task, lines, signal);
       else {
-        const real = await runForReal(plan, world, { testbed, commit, progress, signal, debug });
+        const own = { testbed, commit, progress, signal, debug };
+        const real = await runForReal(plan, world, own, options.group);
         const { recording: _, ...rest } = real;
         run = { ...rest, ...toSimulationRun(real, late.signal.aborted ? 'always' : keep) };
       }

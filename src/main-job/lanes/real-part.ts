@@ -1,6 +1,5 @@
 /** The part of the main job that runs on real servers: in containers where an engine works, else as processes. */
 
-import { setTimeout } from 'node:timers/promises';
 import { messageOf } from '../../base/thrown.ts';
 import { isFailure } from '../../harness/judge/failure-groups.ts';
 import type { ModelRun } from '../../harness/judge/job-result.ts';
@@ -12,6 +11,7 @@ import { describeWorld, type FinishedRun } from '../../jobs/engine/run-context.t
 import type { RealWorldName } from '../../jobs/engine/testbed.ts';
 import { planRun } from '../../jobs/plans/plan-run.ts';
 import { carryOut } from '../../jobs/runs/carry-out.ts';
+import { RunGroup } from '../../jobs/runs/run-group.ts';
 import type { Job } from '../../jobs/tasks/job.ts';
 import {
   compareWithModel,
@@ -51,6 +51,8 @@ export interface RealWork {
   readonly lane: Lane;
   /** The times of work that runs beside other work of the lane are listed under this name. */
   readonly track?: string;
+  /** Present for runs that overlap with others. */
+  readonly group?: RunGroup;
   /** Pauses the simulation while `act` runs. */
   alone<T>(act: () => Promise<T>): Promise<T>;
 }
@@ -126,40 +128,71 @@ function hasEngineFailed(part: RealPart): boolean {
 const RUN_MS = 15_000;
 /** A whole run of the test file takes about this long. */
 const FILE_RUN_MS = 25_000;
-/** The ensembles of the patterns have usually started after this time. */
-const START_MS = 10_000;
 /** One pattern takes about this long. */
 const PATTERN_MS = 10_000;
+
+// The steady run ends with its work, long before its time limit.
+const expectedMs = ({ plan }: ScenarioPlan): number =>
+  RUN_MS + (plan.cluster.isSteady === 1 ? 0 : plan.knobs.timeLimitMs);
 
 async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   const { lane, listed, driven, request } = work;
   const ensembles = jobEnsembles(request, part.world);
-  const lastMs = RUN_MS + PATTERN_MS * (ensembles[0]?.patterns.length ?? 0);
-  // The steady run ends with its work, long before its time limit.
-  const expectedMs = ({ plan }: ScenarioPlan): number =>
-    RUN_MS + (plan.cluster.isSteady === 1 ? 0 : plan.knobs.timeLimitMs);
+  // A model prescribes a few requests. The other runs have busy clients, which would get less done beside other servers.
+  const overlapping = listed.filter(({ scenario }) => scenario.model !== undefined);
+  const single = listed.filter((run) => !overlapping.includes(run));
+  const longestMs = Math.max(
+    RUN_MS + PATTERN_MS * (ensembles[0]?.patterns.length ?? 0),
+    RUN_MS * driven.length,
+    ...overlapping.map(expectedMs),
+  );
+  const overlappingMs = RUN_MS + longestMs;
   const fileMs = FILE_RUN_MS * (work.testFile?.request.workloads.length ?? 0);
-  const totalMs = listed.reduce((sum, run) => sum + expectedMs(run), lastMs + fileMs);
+  const totalMs = single.reduce((sum, run) => sum + expectedMs(run), overlappingMs + fileMs);
   const meter = new Meter(lane.context, totalMs);
-  // Runs follow each other, because judging one holds up the thread that drives the clients of all.
-  for (const run of listed) {
+  for (const run of single) {
     await runOne(run, part, work, meter.timedStep(expectedMs(run)));
     if (hasEngineFailed(part)) return part;
   }
-  // These runs have almost no checkers, so they can share the thread.
-  const context = meter.timedStep(lastMs);
-  const observing = runPatterns(ensembles, part, work, context);
-  const runDriven = async (): Promise<void> => {
-    // A refusal has to last twice as long as the start of its ensemble, so no other servers start at that time.
-    await Promise.race([observing, setTimeout(START_MS, undefined, { ref: false })]);
-    for (const run of driven)
-      if (!hasEngineFailed(part))
-        await runOne(run, part, { ...work, track: 'beside tolerance' }, context);
-  };
-  await allEnded([observing, runDriven()]);
+  await runOverlapping(ensembles, overlapping, part, work, meter.timedStep(overlappingMs));
   if (work.testFile !== undefined && !hasEngineFailed(part))
     await runFileJob(work.testFile, part, work, meter.timedStep(fileMs));
   return part;
+}
+
+/**
+ * These runs mostly wait, so they overlap. Only the start of servers keeps the cores busy, so each run begins when the one before
+ * it has started. The patterns are first, because a refusal has to last twice as long as the start of its ensemble.
+ */
+async function runOverlapping(
+  ensembles: readonly Ensemble[],
+  listed: readonly ScenarioPlan[],
+  part: RealPart,
+  work: RealWork,
+  context: Lane['context'],
+): Promise<void> {
+  const group = new RunGroup();
+  const beside = { ...work, track: 'beside tolerance' };
+  const grouped = [
+    () => runPatterns(ensembles, part, { ...work, group }, context),
+    ...listed.map((run) => () => runOne(run, part, { ...beside, group }, context)),
+  ];
+  // A run in lockstep has almost no checkers, and its servers wait for a late harness. So it needs no group.
+  const runDriven = async (): Promise<void> => {
+    for (const run of work.driven)
+      if (!hasEngineFailed(part)) await runOne(run, part, beside, context);
+  };
+  const begun: Promise<void>[] = [];
+  try {
+    for (const begin of [...grouped, runDriven]) {
+      if (hasEngineFailed(part)) break;
+      const ended = begin();
+      begun.push(ended);
+      await Promise.race([ended, group.nextStart()]);
+    }
+  } finally {
+    await allEnded(begun);
+  }
 }
 
 /** These runs have the world of their own job, so they say nothing about that of the part. */
@@ -196,7 +229,7 @@ async function runOne(
   if (scenario.note !== undefined) part.gaps.push(scenario.note);
   const attempts: FinishedRun[] = [];
   const run = await attempt(scenario.name, part, work, async () => {
-    const finished = await carryOut(plan, part.world, context);
+    const finished = await carryOut(plan, part.world, context, work.group);
     attempts.push(finished);
     return [finished, finished.result];
   });
@@ -220,7 +253,7 @@ async function runPatterns(
     const errors: string[] = [];
     const failed: FinishedRun[] = [];
     attempts.push(failed);
-    const options = { world, workers: ensembles.length };
+    const options = { world, workers: ensembles.length, group: work.group };
     const observations = await observe(ensembles, request, options, context, (run) =>
       failed.push(run),
     ).catch((error) => {

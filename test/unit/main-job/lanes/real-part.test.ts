@@ -1,6 +1,6 @@
 /** The choice between containers and processes, with a testbed whose runs end as each test says. */
 
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { now } from '../../../../src/base/task.ts';
 import { makeEngine } from '../../../../src/jobs/engine/engine.ts';
 import { contextFor } from '../../../../src/jobs/engine/run-context.ts';
@@ -28,22 +28,44 @@ function fileJob({ runPlan }) {
   };
 }
 
-async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsIn, hasFile } = {}) {
+async function run(
+  endings,
+  { why, asked, deadlineMs = Infinity, toleranceFailsIn, hasFile, model, events = [] } = {},
+) {
   const worlds = [];
+  function nextRun(plan, world) {
+    worlds.push(world);
+    const ending = endings.shift() ?? 'pass';
+    if (ending === 'throws') throw new Error(ending);
+    const [verdict, endNs] = ending === 'no start' ? ['violation', 0] : [ending, 1];
+    const recording = { workloadNs: [0, endNs], history: [] };
+    return { plan, result: { verdict, sentence: ending }, recording };
+  }
   const engine = {
     workloads: new Map([[tolerance.name, tolerance]]),
-    runPlan(plan, world, _workload, _settings, done) {
-      if (plan.workload === tolerance.name)
-        return done(observedRun(plan, world === toleranceFailsIn));
-      worlds.push(world);
-      const ending = endings.shift() ?? 'pass';
-      if (ending === 'throws') throw new Error(ending);
-      const [verdict, endNs] = ending === 'no start' ? ['violation', 0] : [ending, 1];
-      done({
-        plan,
-        result: { verdict, sentence: ending },
-        recording: { workloadNs: [0, endNs], history: [] },
-      });
+    runPlan(plan, world, _workload, { onStopped = (judge) => judge() }, done) {
+      const isTolerance = plan.workload === tolerance.name;
+      const outcome = isTolerance
+        ? observedRun(plan, world === toleranceFailsIn)
+        : nextRun(plan, world);
+      const note = (what) => events.push(`${what} ${isTolerance ? 'tolerance' : 'listed'}`);
+      let operations = 0;
+      const start = () => {
+        note('start');
+        operations++;
+      };
+      const judge = () => {
+        note('judge');
+        done(outcome);
+      };
+      const stop = () => {
+        note('stop');
+        onStopped(judge);
+      };
+      note('begin');
+      setTimeout(start, 4500);
+      setTimeout(stop, isTolerance ? 50_000 : 30_000);
+      return () => ({ operations, faults: [], leftMs: 0 });
     },
   };
   const testbed = {
@@ -56,7 +78,7 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
   const lane = new Lane('real servers', contextFor(testbed, { progress }), deadlineMs);
   const listed = [
     {
-      scenario: { name: 'locks, counters, registration' },
+      scenario: { name: 'locks, counters, registration', model },
       plan: {
         cluster: { nodes: 3 },
         knobs: { timeLimitMs: 1 },
@@ -70,7 +92,12 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
     return act();
   };
   const testFile = hasFile && fileJob(engine);
-  const part = await runRealPart({ request, listed, driven: [], testFile, lane, alone }, asked);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [part] = await Promise.all([
+    runRealPart({ request, listed, driven: [], testFile, lane, alone }, asked),
+    vi.advanceTimersByTimeAsync(600_000),
+  ]);
   const verdicts = part.runs.map(({ result }) => result.verdict);
   return {
     worlds,
@@ -120,6 +147,27 @@ test('an engine that fails late leads to processes, unless a violation was found
     worlds: ['container'],
     verdicts: ['violation', 'harness-error', 'harness-error'],
   });
+});
+
+test('a run with busy clients has the host to itself', async () => {
+  const events = [];
+  await run([], { events });
+  expect(events.slice(0, 4)).toEqual([
+    'begin listed',
+    'start listed',
+    'stop listed',
+    'judge listed',
+  ]);
+});
+
+test('runs from models overlap, start in turn, and are judged when the servers of all have stopped', async () => {
+  const events = [];
+  await run([], { events, model: { name: 'CAP', compare: () => [] } });
+  expect(events).toEqual([
+    ...['begin tolerance', 'begin tolerance', 'start tolerance', 'start tolerance', 'begin listed'],
+    ...['start listed', 'stop listed', 'stop tolerance', 'stop tolerance'],
+    ...['judge listed', 'judge tolerance', 'judge tolerance'],
+  ]);
 });
 
 test('a server that starts nowhere is a violation, and a named world has no fallback', async () => {
