@@ -1,6 +1,7 @@
 /** Starts a real PostgreSQL, injects the fault in its argument, and prints what the server had. It stops when its input ends. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import type { ServiceProgram } from '../../../src/harness/interfaces/service-program.ts';
 import type { ServiceRun } from '../../../src/harness/interfaces/used-services.ts';
 import { processTree } from '../../../src/harness/world/real/process-state.ts';
 import { postgres } from '../../../src/systems/services/postgres.ts';
@@ -13,6 +14,7 @@ const run = {
   isOver: () => false,
 } as unknown as ServiceRun;
 const server = await postgres().start('127.0.0.1', 1, run);
+const { change } = server as unknown as ServiceProgram;
 
 function read(pid: number, name: string): string {
   try {
@@ -28,7 +30,7 @@ const files = [...new Set(maps.match(/\/dev\/shm\/\S+/g))];
 const segment = /(\d+) +\/SYSV/.exec(maps)?.[1];
 
 const action = process.argv[2] as 'kill' | 'pause';
-await new Promise((done) => server.change({ action }, done));
+await new Promise((done) => change({ action }, done));
 console.log(JSON.stringify({ pids, files, segment }));
 await once(process.stdin.resume(), 'end');
-await server.stop();
+await server.stop?.();
