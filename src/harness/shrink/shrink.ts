@@ -109,8 +109,8 @@ export function* candidates(smallest: Smallest, lockstep?: Lockstep): Candidates
   const { search, phases = [] } = smallest.plan;
   if (search !== undefined) return yield* simplifyChoices(smallest, search.name);
   if (lockstep !== undefined) return yield* leaveOutSteps(smallest, lockstep);
-  // A run with many phases is long, and most bugs need only one phase.
-  if (phases.length > 2) yield* narrow(smallest);
+  // A default run has many faults, and most bugs show in a short run with one of them.
+  if (phases.length > 0) yield* narrow(smallest);
   yield* endEarlier(smallest);
   yield* leaveOutFaults(smallest);
   smallest.hasFewFaults = true;

@@ -17,6 +17,8 @@ import { type JobContext, withTestbed } from './job-context.ts';
 import { shrinkInSimulation } from './shrink-plan.ts';
 
 export const DEFAULT_SHRINK_MS = 15_000;
+/** A large application or a busy host gets the time of so many first runs, if that is longer. */
+const DEFAULT_RUNS_MIN = 4;
 const FAIL_FAST_SHRINK_MS = 5_000;
 
 export class Triage {
@@ -96,19 +98,23 @@ function asStopped(many: ManyRuns): ManyRuns {
 export const isShrinkable = ({ verdict, world }: RunResult): boolean =>
   verdict === 'violation' && world === 'simulation';
 
-/** Returns undefined unless it is a simulated violation. The verdict matters more than the shrunk run, so an error is only printed. */
+/**
+ * Returns undefined unless it is a simulated violation. The verdict matters more than the shrunk run, so an error is only printed.
+ * `isDefault`: this is a single run, and the user has not set a budget.
+ */
 export async function shrinkFailure(
   run: FinishedRun,
   budgetMs: number,
   context: JobContext,
-  isBrief = false,
+  isDefault = false,
 ): Promise<ShrunkRun | undefined> {
   const { plan, result } = run;
   if (!isShrinkable(result) || budgetMs === 0 || context.signal.aborted) return undefined;
   try {
     const { history, durationNs } = run.recording;
     const failed = { result, recording: { history, durationNs } };
-    const shrunk = await shrinkInSimulation(plan, budgetMs, context, { failed, isBrief });
+    const options = isDefault ? { failed, isBrief: true, runsMin: DEFAULT_RUNS_MIN } : { failed };
+    const shrunk = await shrinkInSimulation(plan, budgetMs, context, options);
     if (!isShrinkable(shrunk.run.result)) throw nothingToShrink(shrunk.run.result, 'again');
     return shrunk;
   } catch (error) {
