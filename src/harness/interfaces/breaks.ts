@@ -34,6 +34,12 @@ const GIVE_UP_MS = 240;
  */
 export const BREAK_EVERY_MS = 250;
 
+/**
+ * On a fast link a call is seldom under way. So a `reset` that aims at the next handshake leaves so many per mille of the open
+ * connections alone until their next message.
+ */
+const IN_CALL_PER_MILLE = 500;
+
 /** After a write has lost its reply, so many per mille of the reads can lose theirs: a view can hide a write. */
 const READS_PER_MILLE = 50;
 /** A client sends the next request only after a reply, so `truncate` spares most requests. */
@@ -66,6 +72,8 @@ export class Breaks {
   readonly order: BreakOrder;
   readonly #prng: Prng;
   readonly #older = new WeakSet<object>();
+  /** These connections are reset at their next message. */
+  readonly #doomed = new WeakSet<object>();
   readonly #disturbed = new WeakSet<object>();
   readonly #lastMs = new Map<string, number>();
   /** The connections whose replies wait, each with the time of its last request. */
@@ -83,7 +91,8 @@ export class Breaks {
     if (this.order.how === 'blackhole') return (this.order.message ?? 1) <= HANDSHAKE_MESSAGES;
     if (this.order.how !== 'reset' && this.order.how !== 'close') return false;
     if (this.order.message === undefined) this.#lastMs.set('', nowMs);
-    return true;
+    else if (this.#prng.chance(IN_CALL_PER_MILLE)) this.#doomed.add(connection);
+    return !this.#doomed.has(connection);
   }
 
   /** Returns true if a message that is known as no reply to a write has to pass. */
@@ -95,7 +104,8 @@ export class Breaks {
   /** Returns true if the connection has to end in the place of a message. A reply comes from the end that accepted. */
   takes(connection: object, isReply: boolean, nowMs: number, write?: AcknowledgedWrite): boolean {
     const { how, percent, message } = this.order;
-    if (how === 'reset' && message !== undefined) return this.#isAimedAt(connection, nowMs);
+    if (how === 'reset' && message !== undefined)
+      return this.#doomed.has(connection) || this.#isAimedAt(connection, nowMs);
     if (write === false && this.#sparesRead()) return false;
     if (!ENDING.includes(how)) return false;
     if (how === 'lose-reply' && !isReply) return false;
