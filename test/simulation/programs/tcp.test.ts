@@ -48,3 +48,21 @@ test('keep-alive finds a machine that has lost its power', async () => {
   expect(await seen(losePower)).toEqual(['ETIMEDOUT']);
   expect(await seen(losePower, ({ writer }) => writer.start())).toEqual(['ECONNRESET']);
 });
+
+test('reconnects that multiply end the run at the limit of open connections', async () => {
+  const storm = written(
+    `import { connect } from 'node:net';
+    function dial() {
+      connect(1, '127.0.0.1').on('error', () => [dial(), dial(), dial()]);
+    }
+    dial();`,
+    'storm.mjs',
+  );
+  const run = simulate({}, async (sim) => {
+    sim.spawn(storm);
+    await sim.sleep(1000);
+  });
+  await expect(run).rejects.toThrow(
+    "n1 has reached the simulator's limit of 4,096 open connections",
+  );
+});

@@ -1,8 +1,14 @@
 /** Takes the place of libuv's handle below a `net.Socket`, and of the kernel's end of its connection. Methods return 0 or an error. */
 
 import { isIPv6 } from 'node:net';
+import { formatCount } from '../../../base/counted.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
-import type { CloseCode, SocketOwner, Socket as Wire } from '../simulation/network.ts';
+import {
+  type CloseCode,
+  MAX_SOCKETS_PER_MACHINE,
+  type SocketOwner,
+  type Socket as Wire,
+} from '../simulation/network.ts';
 import {
   covered,
   type Endpoint,
@@ -134,7 +140,14 @@ export class SocketHandle {
   }
 
   #dial(request: NativeRequest, address: string, key: number): Wire {
-    const { machine, site } = this.#owner.options;
+    const { machine, site, name } = this.#owner.options;
+    // Computing takes no simulated time, so nothing else would end a storm of connections.
+    if (site.network.isFull(machine)) {
+      site.fail(
+        `${name} has reached the simulator's limit of ${formatCount(MAX_SOCKETS_PER_MACHINE)} open connections`,
+        'Look for reconnects that multiply after an error, or for connections that are never closed. Or use --world process.',
+      );
+    }
     this.#onConnected = this.#owner.bind((status: number) => {
       this.#onConnected = undefined;
       this.#update();

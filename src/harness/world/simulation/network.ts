@@ -105,7 +105,7 @@ const WINDOW_BYTES = 256 * 1024;
 const RETRANSMISSION_US = 200_000;
 const MAX_BACKOFF_US = 8_000_000;
 const SYN_RETRY_US = 1_000_000;
-const MAX_SOCKETS_PER_MACHINE = 4096;
+export const MAX_SOCKETS_PER_MACHINE = 4096;
 /** How often a segment that is on its way when its connection breaks arrives in part. */
 const PARTIAL_PER_MILLE = 500;
 
@@ -121,6 +121,7 @@ export class Network {
   /** Microseconds that a fault adds to the latency, by link. */
   readonly #delaysUs = new Map<string, number>();
   readonly #sockets = new Set<Socket>();
+  readonly #socketCounts = new Map<Machine, number>();
   /** Sockets with segments that wait for a heal. A socket stays here even after its owner is gone. */
   readonly #stalled = new Set<Socket>();
   readonly #breaks: Prng;
@@ -292,7 +293,7 @@ export class Network {
   ): Socket {
     const target = this.#machines.get(host);
     const socket = new Socket(this, machine, target ?? machine, owner);
-    this.#sockets.add(socket);
+    this.#add(socket);
     this.#usedLinks.set(machine, (this.#usedLinks.get(machine) ?? new Set()).add(socket.remote));
     if (target === undefined) {
       this.queue.after(0, () => socket.fail(`unknown host ${host}`, 'EHOSTUNREACH'));
@@ -322,7 +323,7 @@ export class Network {
       if (socket.isEnded) return;
       // The dialler cannot distinguish a lost SYN from a lost answer.
       const isLost = this.isCut(machine, remote) || this.isCut(remote, machine);
-      if (isLost || !remote.isPowered || this.#isFull(remote)) {
+      if (isLost || !remote.isPowered || this.isFull(remote)) {
         again();
         return;
       }
@@ -338,16 +339,24 @@ export class Network {
     });
   }
 
-  #isFull(machine: Machine): boolean {
-    let count = 0;
-    for (const socket of this.#sockets) if (socket.machine === machine) count++;
-    return count >= MAX_SOCKETS_PER_MACHINE;
+  /** A full machine accepts no connection. */
+  isFull(machine: Machine): boolean {
+    return (this.#socketCounts.get(machine) ?? 0) >= MAX_SOCKETS_PER_MACHINE;
+  }
+
+  #add(socket: Socket): void {
+    this.#sockets.add(socket);
+    this.#count(socket.machine, 1);
+  }
+
+  #count(machine: Machine, change: number): void {
+    this.#socketCounts.set(machine, (this.#socketCounts.get(machine) ?? 0) + change);
   }
 
   #connect(socket: Socket, accept: Accept, port: number): void {
     const remote = `${socket.machine.address}:${this.#nextPort++}`;
     const other = new Socket(this, socket.remote, socket.machine, undefined);
-    this.#sockets.add(other);
+    this.#add(other);
     socket.pair(other);
     socket.dialledPort = port;
     const tap = this.#options.tap?.(socket.machine.name, other.machine.name, port);
@@ -378,7 +387,7 @@ export class Network {
   forget(socket: Socket): void {
     socket.isAbandoned = true;
     socket.owner = undefined;
-    this.#sockets.delete(socket);
+    if (this.#sockets.delete(socket)) this.#count(socket.machine, -1);
   }
 
   isCut(from: Machine, to: Machine): boolean {
