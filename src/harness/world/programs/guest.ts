@@ -156,6 +156,8 @@ export class Guest {
   readonly timers = new Set<Referenced>();
   readonly immediates = new Map<Referenced, Action>();
   readonly state = new Map<object, unknown>();
+  /** They run after its end, or after the simulation. Until then Node's own lists keep all its objects in memory. */
+  readonly cleanups = new Set<Action>();
   readonly startUs: number;
   readonly held: Held = new WeakSet();
   /** Drawn when it first looks at `process`. */
@@ -187,7 +189,14 @@ export class Guest {
     this.random = site.streams.stream(`program-random/${name}/${start}`);
     this.#turns = site.streams.stream(`program-loop/${name}/${start}`);
     this.startUs = site.queue.nowUs;
+    site.cleanups.add(this.#cleanUp);
   }
+
+  readonly #cleanUp = (): void => {
+    this.site.cleanups.delete(this.#cleanUp);
+    for (const cleanup of this.cleanups) cleanup();
+    this.cleanups.clear();
+  };
 
   uptimeMs(): number {
     return (this.site.queue.nowUs - this.startUs) / 1000 + this.#spin();
@@ -358,6 +367,7 @@ export class Guest {
     if (this.#openLine !== '') this.options.print(this.#openLine);
     this.isDead = true;
     this.onEnd?.();
+    this.site.queue.after(0, this.#cleanUp);
   }
 
   #spin(): number {

@@ -2,7 +2,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import process from 'node:process';
-import { guest } from './guest.ts';
+import { type Guest, guest, perGuest } from './guest.ts';
 import type { Patches } from './patches.ts';
 import { refusal } from './refusals.ts';
 
@@ -17,6 +17,7 @@ type ConnectionList = Record<'all' | 'idle' | 'active', () => Parser[]>;
 
 interface Use {
   readonly number: number;
+  readonly owner: Guest;
   /** When the connection or its present request began. */
   sinceMs: number;
 }
@@ -52,12 +53,26 @@ function patchParsers(patches: Patches): void {
   // A program may change a parser, so each run has a pool of its own.
   patches.define(parsers, 'list', { value: [] });
   const uses = new Map<Parser, Use>();
+  const closed = new WeakSet<Parser>();
+  // A native parser would keep all objects of an ended process alive.
+  const release = (parser: Parser): void => {
+    if (closed.has(parser)) return;
+    if (uses.delete(parser)) parser.remove();
+    parser.close();
+    closed.add(parser);
+  };
+  const releasingGuest = perGuest((owner) => {
+    owner.cleanups.add(() => {
+      for (const [parser, use] of uses) if (use.owner === owner) release(parser);
+    });
+    return owner;
+  });
   let count = 0;
   const initialize = patches.method(
     prototype,
     'initialize',
     function (this: Parser, ...args): unknown {
-      const use: Use = { number: count++, sinceMs: guest().uptimeMs() };
+      const use: Use = { number: count++, owner: releasingGuest(), sinceMs: guest().uptimeMs() };
       const list = args[4] as ConnectionList | undefined;
       uses.set(this, use);
       if (list !== undefined) {
@@ -73,18 +88,12 @@ function patchParsers(patches: Patches): void {
     uses.delete(this);
     return remove.call(this);
   });
-  const closed = new WeakSet<Parser>();
   const close = patches.method(prototype, 'close', function (this: Parser): unknown {
     closed.add(this);
     return close.call(this);
   });
-  // A native parser would keep all objects of an ended process alive.
   patches.atEnd(() => {
-    for (const parser of new Set([...uses.keys(), ...parsers.list])) {
-      if (closed.has(parser)) continue;
-      if (uses.has(parser)) parser.remove();
-      parser.close();
-    }
+    for (const parser of new Set([...uses.keys(), ...parsers.list])) release(parser);
   });
 }
 

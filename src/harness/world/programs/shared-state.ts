@@ -129,7 +129,7 @@ function patchChannels(patches: Patches): void {
         listeners().get(listener) ?? ((...args) => runningGuest() === owner && listener(...args));
       listeners().set(listener, own);
       subscribe.call(this, own);
-      owner.site.cleanups.add(() => this.unsubscribe(own));
+      owner.cleanups.add(() => this.unsubscribe(own));
     },
   );
   const unsubscribe = patches.method(

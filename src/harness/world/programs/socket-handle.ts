@@ -336,7 +336,7 @@ export class SocketHandle {
     const owner = this.#owner;
     if (this.#isClosed || !owner.effect('close')) return;
     this.#isClosed = true;
-    this.#probe?.cancel();
+    this.#endProbes();
     this.#wire?.close();
     this.readStop();
     if (this.#onWritten) owner.post(() => this.#onWritten?.(errnoOf('ECANCELED')), 'close');
@@ -353,10 +353,17 @@ export class SocketHandle {
       else if (missed < PROBES) this.#probe = queue.after(1e6, () => probe(missed + 1));
       else wire.fail('no probe of keep-alive was answered', 'ETIMEDOUT');
     };
-    this.#probe?.cancel();
-    if (isOn) this.#probe = queue.after(idleUs, () => probe(0));
+    this.#endProbes();
+    if (!isOn) return 0;
+    this.#probe = queue.after(idleUs, () => probe(0));
+    this.#owner.cleanups.add(this.#endProbes);
     return 0;
   }
+
+  readonly #endProbes = (): void => {
+    this.#probe?.cancel();
+    this.#owner.cleanups.delete(this.#endProbes);
+  };
 
   ref(): void {
     this.#hasRef = true;

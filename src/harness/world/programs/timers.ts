@@ -63,7 +63,7 @@ class Alarm {
     this.startMs = Math.floor((owner.site.queue.nowUs - owner.startUs) / 1000);
     this.#entry?.cancel();
     owner.timers.add(this);
-    owner.site.cleanups.add(this.#retire);
+    owner.cleanups.add(this.#cancel);
     const odd = owner.site.odd?.('timer');
     const entry = owner.site.queue.after(ms * 1000 + (odd ? ODD_US[odd] : 0), () => {
       if (this.#timer._destroyed || owner.isDead) this.#retire();
@@ -87,12 +87,17 @@ class Alarm {
     }
   }
 
+  readonly #cancel = (): void => {
+    this.#entry?.cancel();
+    this.#retire();
+  };
+
   /** Takes the timer out of Node's lists, but `refresh` can start it again. */
   readonly #retire = (): void => {
     const timer = this.#timer;
     const { _onTimeout, _idleTimeout } = timer;
     this.#owner.timers.delete(this);
-    this.#owner.site.cleanups.delete(this.#retire);
+    this.#owner.cleanups.delete(this.#cancel);
     timer._onTimeout = this.#retire;
     clearTimeout(timer as NodeJS.Timeout);
     Object.assign(timer, { _onTimeout, _idleTimeout });
@@ -103,11 +108,11 @@ function adoptImmediate(owner: Guest, immediate: Immediate, args: unknown[] = []
   const clear = (): void => clearImmediate(immediate);
   const call = (): void => {
     const { _destroyed, _onImmediate } = immediate;
-    owner.site.cleanups.delete(clear);
+    owner.cleanups.delete(clear);
     clear();
     if (!_destroyed) Reflect.apply(_onImmediate, immediate, args);
   };
-  owner.site.cleanups.add(clear);
+  owner.cleanups.add(clear);
   owner.immediates.set(immediate, owner.bind(call));
 }
 
