@@ -26,7 +26,7 @@ test('a killed process frees its memory, despite its timers, connections and sub
     const firstMb = heapMb();
     for (let count = 0; count < 6; count++) {
       await program.kill();
-      await program.start();
+      program.start();
       await sim.sleep(100);
     }
     return heapMb() - firstMb;
