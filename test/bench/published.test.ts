@@ -1,4 +1,4 @@
-/** Two pairs of the benchmark of published bugs, with the phases that fit into a short run. The libraries come from the npm registry. */
+/** Three pairs of the benchmark of published bugs, with the phases that fit into a short run. The libraries come from the npm registry. */
 import { execFile } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { projectRoot } from '../../src/build/installation.ts';
@@ -6,16 +6,11 @@ import { decided } from '../support/harness/decided.ts';
 import { sized } from '../support/setup/size.ts';
 import { newFolder } from '../support/stacks/run.ts';
 
-const measure = (id) =>
-  new Promise((ended) => {
-    const words = [
-      id,
-      '--jobs',
-      '2',
-      '--out',
-      newFolder(),
-      ...sized(['--', '--time-limit', '20s', '--nodes', '2', '--concurrency', '2'], []),
-    ];
+const shortRun = sized(['--time-limit', '20s', '--nodes', '2', '--concurrency', '2'], []);
+
+const measure = (id: string, options: readonly string[] = shortRun) =>
+  new Promise<string>((ended) => {
+    const words = [id, '--jobs', '2', '--out', newFolder(), '--', ...options];
     const argv = ['--import', 'tsx', 'tools/bench/published/main.ts', ...words];
     execFile(process.execPath, argv, { cwd: projectRoot }, (_, stdout, stderr) =>
       ended(stdout + stderr),
@@ -34,3 +29,11 @@ test.each(['redis-resubscribe', 'mqtt-resubscribe'])(
     expect(output).toContain('development: 1 of 1 runs of fixed versions passed');
   },
 );
+
+test('the bug of an application is found, and its fixed version passes', async () => {
+  const options = ['--world', 'simulation', '--nemesis', 'none', '--time-limit', '2s'];
+  // With many clients, even a short run has the race many times.
+  const output = await measure('saleor', [...options, '--concurrency', '30']);
+  expect(output).toMatch(/buggy +seed 1 +violation .* are allocated/);
+  expect(output).toContain('applications: 1 of 1 runs of fixed versions passed');
+});

@@ -1,10 +1,14 @@
 /** The published bugs of the benchmark. */
+import { applicationBugs } from './applications.ts';
 import { condaBugs } from './conda.ts';
 
 /** The default faults were designed with the first set in view. The others were collected afterwards. */
-export const sets = ['development', 'held-out', 'third'] as const;
+export const sets = ['development', 'held-out', 'third', 'applications'] as const;
 
-/** A package with an exact version. It comes from npm, or from conda-forge if it begins with `conda:`. */
+/**
+ * A package with an exact version. It comes from npm, or from conda-forge if it begins with `conda:`.
+ * `application@buggy` and `application@fixed` are not packages. They select a version of a rebuilt application.
+ */
 export type Release = `${string}@${string}`;
 
 export interface Bug {
@@ -280,4 +284,5 @@ export const bugs: readonly Bug[] = [
     test: 'pubsub.mjs',
     set: 'third',
   },
+  ...applicationBugs,
 ];

@@ -1,5 +1,5 @@
 /**
- * Runs the default `umpire test` on buggy and fixed versions of real libraries, and prints how many of the bugs it finds.
+ * Runs the default `umpire test` on buggy and fixed versions of libraries and applications, and prints how many of the bugs it finds.
  * It exits with 1 if a fixed version does not pass, or if a run proves nothing because the harness failed.
  */
 import { type ChildProcess, execFile, spawnSync } from 'node:child_process';
@@ -95,11 +95,12 @@ if (chosen.length === 0) giveUp(`The set ${values.set} has no such bugs.`);
 /** The libraries lie outside of `bench`, whose files other tools read. programs/library.mjs knows the place too. */
 const folder = join(root, 'node_modules/.cache/published');
 const isConda = (release: Release): boolean => release.startsWith('conda:');
+const needsPackages = (bug: Bug): boolean => bug.set !== 'applications';
 
 function install(): void {
   const manifest = readFileSync(join(here, 'package.json'), 'utf8');
   const { dependencies } = JSON.parse(manifest) as { dependencies: Record<string, string> };
-  for (const release of bugs.flatMap(({ buggy, fixed }) => [buggy, fixed])) {
+  for (const release of bugs.filter(needsPackages).flatMap(({ buggy, fixed }) => [buggy, fixed])) {
     if (isConda(release) || dependencies[aliasOf(release)] === `npm:${release}`) continue;
     giveUp(`Add "${aliasOf(release)}": "npm:${release}" to tools/bench/published/package.json.`, 1);
   }
@@ -183,7 +184,7 @@ async function perform(run: Run): Promise<void> {
   console.log([...cells, sentenceOf(stdout, stderr)].join('  '));
 }
 
-install();
+if (values.install || chosen.some(needsPackages)) install();
 if (values.install) process.exit(0);
 try {
   mkdirSync(values.out, { recursive: true });

@@ -13,6 +13,9 @@ export const environment = { PUBLISHED_LIBRARY: alias };
 /** Whether the version under test belongs to this package. */
 export const isLibrary = (name) => alias.startsWith(`${name}-`);
 
+/** Whether the fixed version of a rebuilt application is under test. */
+export const isFixed = alias === 'application-fixed';
+
 /** The place where main.ts installs the libraries. */
 export const folder = new URL('../../../../node_modules/.cache/published/', import.meta.url);
 

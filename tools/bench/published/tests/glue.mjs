@@ -31,6 +31,7 @@ export const systemOf = (name, db, more) =>
       environment: {
         ...environment,
         SERVICE_URL: db ? used.db.url : '',
+        REDIS_URL: more?.uses?.redis ? used.redis.url : '',
         NODE_ID: `${id}`,
         NODE_HOST: host,
         NODE_PORT: `${ports.http}`,
