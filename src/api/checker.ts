@@ -12,6 +12,7 @@ export { checkBank } from '../checker/jepsen/bank.ts';
 export { checkCausalRegister, checkCausalReverse } from '../checker/jepsen/causal.ts';
 export { checkCounterAdds } from '../checker/jepsen/counter.ts';
 export { checkGCounter, checkPnCounter } from '../checker/jepsen/final-counter.ts';
+export { checkFreshReads } from '../checker/jepsen/fresh-reads.ts';
 export { checkKafka } from '../checker/jepsen/kafka/check.ts';
 export { checkLongFork } from '../checker/jepsen/long-fork.ts';
 export { checkSetFull } from '../checker/jepsen/set-full.ts';

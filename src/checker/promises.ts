@@ -19,6 +19,7 @@ const promises: ReadonlyMap<string, string> = new Map(
     'causal-reverse': 'a read that sees a write also sees what was acknowledged before that write',
     'list-append': 'the transactions on lists keep their isolation level',
     'rw-register': 'the transactions on registers keep their isolation level',
+    'fresh-reads': 'a read shows at least the writes that were acknowledged before it began',
     stats: 'every kind of operation succeeds at least once',
     'unhandled-errors': 'every error is a known one',
   }),
