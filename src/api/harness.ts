@@ -15,6 +15,7 @@ export type { ClientCommand, CommandClient } from '../harness/define/command-cli
 export { type ConformsToOptions, conformsTo } from '../harness/define/conforms-to.ts';
 export { defineFault, type FaultDefinition, type Strike } from '../harness/define/define-fault.ts';
 export {
+  type CommandDefinition,
   type ComposeDefinition,
   defineSystem,
   type GroupRole,
@@ -30,6 +31,13 @@ export {
   defineWorkload,
   type WorkloadDefinition,
 } from '../harness/define/define-workload.ts';
+export type { HttpClient, HttpRequest, HttpResponse } from '../harness/define/http-client.ts';
+export type {
+  HttpWorkloadDefinition,
+  LoginDefinition,
+  RequestDefinition,
+} from '../harness/define/http-requests.ts';
+export type { InvariantDefinition } from '../harness/define/invariants.ts';
 export type {
   DefinedSystem,
   OpaquePlan as Plan,

@@ -28,7 +28,10 @@ export const properties = {
   'Not linearizable': { checkers: ['linearizability'] },
   'Isolation broken': { checkers: ['list-append', 'rw-register', 'bank', 'long-fork'] },
   'Order broken': { checkers: ['unique-ids', 'kafka', 'causal', 'causal-reverse'] },
-  'Stale read': { checkers: ['current-lists'], kinds: ['element-stale', 'read-went-back'] },
+  'Stale read': {
+    checkers: ['current-lists', 'fresh-reads'],
+    kinds: ['element-stale', 'read-went-back'],
+  },
   Duplicate: {
     kinds: [
       ...['element-twice', 'value-twice', 'duplicate-record', 'duplicate-elements'],
@@ -53,6 +56,7 @@ export const properties = {
   'Limit exceeded': {},
   'Refused without a reason': {},
   'Assertion broken': {},
+  'Invariant broken': {},
   Crash: { checkers: ['servers-lived'] },
   'Resource leak': {},
   Unavailable: {

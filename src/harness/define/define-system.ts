@@ -14,6 +14,7 @@ import type {
 } from '../interfaces/client-driver.ts';
 import { type FaultKind, hasCondition } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
+import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
 import type {
   MakeNodeProgram,
@@ -33,7 +34,9 @@ import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
 import type { FaultsOf, ModuleClient, Observed, TypedModule } from './checked-names.ts';
 import { type ClientCommand, ClientProcess, type CommandClient } from './command-client.ts';
+import { withoutCommand } from './command-nodes.ts';
 import { isFailedAssertion } from './function-check.ts';
+import { type HttpClient, HttpError, NodeHttpClient } from './http-client.ts';
 import { moduleClient, originOf, requireStarted } from './module-client.ts';
 import {
   checkClient,
@@ -122,7 +125,7 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
   bootstrap?(all: readonly Node<Port>[], used: Uses): unknown;
   /** True once all nodes agree on who serves. Asked after the start and after the faults, until it is true. */
   isReady?(all: readonly Node<Port>[]): Promise<boolean>;
-  /** Connects one client. Each client belongs to one node. */
+  /** Connects one client. Each client belongs to one node. Without `open`, clients send HTTP requests to the first port. */
   open(node: Node<Port>, all: readonly Node<Port>[], used: Uses): Client | Promise<Client>;
   close?(client: Client): unknown;
   /**
@@ -185,19 +188,34 @@ export interface ModuleDefinition<Port extends string = string, Uses = object, E
   ): Promise<Role | GroupRole | readonly GroupRole[] | undefined>;
 }
 
+/** `command` takes the place of `program`. */
+export interface CommandDefinition<Port extends string = string, Uses = object> {
+  /**
+   * A line of shell, or a program with its arguments. Each node runs it in the folder of the test file, with the variables `PORT` and
+   * `HOST`. The first PostgreSQL server of `uses` is in `DATABASE_URL`, and the first Redis server in `REDIS_URL`.
+   */
+  readonly command: string | readonly string[];
+  /** Default: `app`. */
+  readonly name?: string;
+  /** The first port is in `PORT`. Default: `{ http: 3000 }`. */
+  readonly ports?: Readonly<Record<Port, number>>;
+  /** Further variables. A function gets the node, and its access to each service. */
+  readonly environment?: Variables | ((node: ModuleStart<Uses, Port>) => Variables);
+}
+
 type Variables = Readonly<Record<string, string>>;
 
 type WithNodes<Client, Port extends string, Uses, Without extends string> =
   | Omit<SystemDefinition<Client, Port, Uses>, Without>
   | (Omit<SystemDefinition<Client, Port, Uses>, Without | 'name' | 'ports' | 'program'> &
-      ComposeDefinition<Port>);
+      (ComposeDefinition<Port> | CommandDefinition<Port, Uses>));
 
 type AnyDefinition<Client, Port extends string, Uses> = SystemDefinition<Client, Port, Uses> &
   Partial<ComposeDefinition<Port>> & { readonly client?: ClientCommand };
 
 type OfPrograms = 'name' | 'ports' | 'program' | 'image' | 'open' | 'close' | 'role';
 type OfModules = keyof ModuleDefinition | Exclude<keyof SystemDefinition<unknown>, OfPrograms>;
-type OfAny = keyof AnyDefinition<unknown, string, object>;
+type OfAny = keyof AnyDefinition<unknown, string, object> | keyof CommandDefinition;
 
 export { Refused };
 
@@ -229,6 +247,7 @@ const members = {
 const programMembers = {
   command: true,
   environment: true,
+  cwd: true,
   files: true,
   refusesRoot: true,
   user: true,
@@ -259,6 +278,18 @@ export function defineSystem<
 >(
   definition: SystemDefinition<Client, Port, Uses> & Observed<Member, Own>,
 ): DefinedSystem<Client, FaultsOf<Uses, Member, Own>>;
+/** The same for an HTTP service, which needs no `open`. */
+export function defineSystem<
+  const Port extends string = 'http',
+  Uses = object,
+  Member extends OfAny = OfAny,
+  Own extends string = string,
+>(
+  definition: WithNodes<HttpClient, Port, Uses, 'open' | 'close'> & {
+    readonly open?: never;
+    readonly client?: never;
+  } & Observed<Member, Own>,
+): DefinedSystem<HttpClient, FaultsOf<Uses, Member, Own>>;
 /** The same for nodes that are a module, whose exported functions are the operations. */
 export function defineSystem<
   const Port extends string = never,
@@ -295,6 +326,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
 }
 
 function systemOf<Client, Port extends string, Uses>(given: object, module?: string): System {
+  if (Reflect.get(given, 'command') !== undefined) return systemOf(withoutCommand(given));
   if (Reflect.get(given, 'module') !== undefined) {
     const plain = withoutModule(given);
     return systemOf(plain.definition, plain.module);
@@ -305,7 +337,7 @@ function systemOf<Client, Port extends string, Uses>(given: object, module?: str
   const ports = definition.ports ?? {};
   requireMembers(`the system ${name}`, definition, [
     ...(compose === undefined ? (['name', 'ports', 'program'] as const) : (['nodes'] as const)),
-    client === undefined ? 'open' : 'client',
+    ...(definition.close === undefined || client !== undefined ? [] : (['open'] as const)),
   ]);
   if (compose === undefined)
     checkArgument(`program of the system ${name}`, definition.program, RULES.condition);
@@ -416,6 +448,20 @@ function definedClient<Client, Port extends string, Uses>(
       errorOf: classify,
     };
   }
+  if (definition.open === undefined) {
+    const urlOf = ({ host, ports }: NodeAddress): string =>
+      `http://${host}:${Object.values(ports)[0]}`;
+    return {
+      kind: 'library',
+      speaksHttp: true,
+      async open(address, all) {
+        const served = nodesTaking('clients', { name, ...kindsOf(definition) }, all.length);
+        const urls = all.filter(({ node }) => served.includes(node)).map(urlOf);
+        return new NodeHttpClient(urlOf(address), urls);
+      },
+      errorOf: classify,
+    };
+  }
   return {
     kind: 'library',
     open: async (address, all) =>
@@ -520,6 +566,7 @@ function errorOf(error: unknown, isRefusal: (error: unknown) => boolean): KnownE
   if (error instanceof NotConnectedError) {
     return { code: 'NotConnected', isDefinite: true, reason: messageOf(error.cause) };
   }
+  if (error instanceof HttpError) return error.known;
   if (error instanceof PartlyDoneError) {
     const known = errorOf(error.cause, isRefusal);
     return known && { ...known, isDefinite: false, reason: error.message };

@@ -18,12 +18,13 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { reportsRoles } from '../interfaces/roles.ts';
 import type { ScriptStep } from '../interfaces/script-step.ts';
-import type {
-  FinalPhase,
-  OperationResult,
-  Workload,
-  WorkloadChecker,
-  WorkloadGoal,
+import {
+  type FinalPhase,
+  isReading,
+  type OperationResult,
+  type Workload,
+  type WorkloadChecker,
+  type WorkloadGoal,
 } from '../interfaces/workload.ts';
 import { mustSucceed } from '../interfaces/workload-goals.ts';
 import { missedSuccessGoal } from '../judge/answers.ts';
@@ -50,6 +51,9 @@ import {
 import { withPlace } from './failing-prefix.ts';
 import { isFailedAssertion, runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
+import type { HttpClient, NodeHttpClient } from './http-client.ts';
+import { type HttpWorkloadDefinition, withoutRequests } from './http-requests.ts';
+import { type InvariantDefinition, invariantCheckers } from './invariants.ts';
 import { type DefinedSystem, type OpaqueWorkload, systemIn } from './opaque.ts';
 import { forbidBroken, thrownAssertion, withAssertions } from './own-assertions.ts';
 import { watchCalls } from './partly-done.ts';
@@ -100,7 +104,7 @@ export interface WorkloadDefinition<
   /** Operations that run at the end on each node in turn, when all faults are over. */
   readonly final?: readonly Final[];
   /**
-   * Milliseconds without progress after which a missing write counts as lost. If all final operations are called `read`, they
+   * Milliseconds without progress after which a missing write counts as lost. If all final operations only read, they
    * are tried until the nodes agree and `check` accepts their answers. Default: 60,000, or `progressMs` if that is longer. Other
    * final operations wait for the whole time if it is set. A model allows no lag, so there the default is 0.
    */
@@ -146,10 +150,17 @@ export interface WorkloadDefinition<
    * that was drawn, but a read such as `get` has none. What its errors mean is defined by `isRefusal` of the system.
    */
   readonly operations: Operations<Client, Drawn | Final>;
+  /**
+   * The names of all operations that change nothing. Umpire may repeat them, and aims its faults at the others. Default: GET and
+   * HEAD requests, and the operations `read` and `get`.
+   */
+  readonly reads?: readonly string[];
   /** These faults run in this order instead of drawn ones, unless `--nemesis` is given. */
   readonly script?: readonly ScriptStep<Named>[];
   /** A model that the operations of each key must follow, a function that judges all operations or asserts, `conformsTo`, or a list of them. */
-  readonly check: Check | readonly Check[];
+  readonly check?: Check | readonly Check[];
+  /** Rules about the data in PostgreSQL, each under a name that says what holds. A workload needs `check`, `invariants` or both. */
+  readonly invariants?: Readonly<Record<string, InvariantDefinition>>;
 }
 
 const members = {
@@ -169,7 +180,9 @@ const members = {
   minSuccessPercent: true,
   pipeline: true,
   operations: true,
+  reads: true,
   check: true,
+  invariants: true,
   script: true,
 } as const;
 
@@ -181,6 +194,9 @@ const DEFAULT_TIMEOUT_MS = 5000;
 const DEFAULT_QUIET_MS = 2000;
 const DEFAULT_PAUSE_MS = 20;
 const DEFAULT_SUCCESS_PERCENT = 5;
+const HTTP_FIRST_CALLS = { withinMs: 5000, mustSucceed: true };
+/** A system with a client library may need a while to warm up, and may refuse an operation until a fault has happened. */
+const FIRST_CALLS = { withinMs: 15_000, mustSucceed: false };
 
 /**
  * Describes a workload: how its operations are drawn, how a client performs them, and what judges them.
@@ -208,6 +224,18 @@ export function defineWorkload<
   system: DefinedSystem<Client, Fault>,
   definition: WorkloadDefinition<Client, Drawn, Final, Named> & CheckedScript<Named, Fault>,
 ): OpaqueWorkload;
+/** In a system without `open`, an operation can be a request, and `draw` can be left out. */
+export function defineWorkload<
+  const Drawn extends Draft = { readonly f: string; readonly value: number },
+  Fault extends string = string,
+  Named extends string = string,
+>(
+  system: DefinedSystem<HttpClient, Fault>,
+  definition: Partial<WorkloadDefinition<HttpClient, Drawn, Draft, Named>> &
+    HttpWorkloadDefinition<NonNullable<NoInfer<Drawn>['value']>> & {
+      readonly name: string;
+    } & CheckedScript<Named, Fault>,
+): OpaqueWorkload;
 /** In a system with `client` or `module`, `operations` can be left out. The program then gets each operation as it is drawn. */
 export function defineWorkload<
   Client extends CommandClient,
@@ -228,14 +256,15 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     (value) => field(value, 'observers') !== undefined,
   ]);
   const system = systemIn(defined);
-  const definition = given as WorkloadDefinition<Client, Drawn, Final>;
+  const { plain, http } = withoutRequests(system, given);
+  const definition = plain as WorkloadDefinition<Client, Drawn, Final>;
   const forwards = system.client.kind === 'command' || system.nodes.kind === 'module';
   const { name, setup, check, final = [], pauseMs = DEFAULT_PAUSE_MS } = definition;
   requireMembers(`the workload ${name}`, definition, [
     'name',
     'draw',
     ...(forwards ? [] : ['operations' as const]),
-    'check',
+    ...(Object.keys(definition.invariants ?? {}).length > 0 ? [] : ['check' as const]),
   ]);
   refuseUnknownMembers(`the workload ${name}`, definition, members);
   const { timeoutMs, catchUpMs, settleMs, progressMs, mayHang, mustReach, pipeline } = definition;
@@ -282,23 +311,36 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   checkMilliseconds(`the workload ${name}`, 'timeoutMs', timeoutMs, 1);
   checkMilliseconds(`the workload ${name}`, 'catchUpMs', catchUpMs, 0);
   checkMilliseconds(`the workload ${name}`, 'settleMs', settleMs, 0);
-  const readsOnly = final.length > 0 && final.every(({ f }) => f === 'read');
-  if (settleMs !== undefined && (!readsOnly || catchUpMs !== undefined)) {
+  const { reads, invariants } = definition;
+  checkArgument(`reads of the workload ${name}`, reads ?? [], textsRule('names of operations'));
+  const isDeclaredRead = (f: string): boolean => (reads ?? http?.reads ?? []).includes(f);
+  const isRead = (f: string): boolean =>
+    isDeclaredRead(f) || (reads === undefined && isReading(undefined, f));
+  const readsOnly = final.every(({ f }) => isDeclaredRead(f) || (f === 'read' && isRead(f)));
+  const waitsForSomething = final.length > 0 || invariants !== undefined;
+  if (settleMs !== undefined && (!readsOnly || !waitsForSomething || catchUpMs !== undefined)) {
     throw new HarnessError(
       'definition-invalid',
-      `\`settleMs\` of the workload ${name} needs final operations that are all called read, and no \`catchUpMs\``,
+      `\`settleMs\` of the workload ${name} needs final operations that only read, and no \`catchUpMs\``,
       "Write final: [{ f: 'read' }], with a read that changes nothing.",
     );
   }
-  if (catchUpMs && final.length === 0) {
+  if (catchUpMs && !waitsForSomething) {
     throw new HarnessError(
       'definition-invalid',
       `\`catchUpMs\` of the workload ${name} has no effect without \`final\``,
       "Add final: [{ f: 'read' }], or leave `catchUpMs` out.",
     );
   }
-  const mayBeRead = (f: string): boolean => staysVoid(f, system.nodes.kind === 'module');
-  const checks = checksOf(name, check);
+  const mayBeRead = (f: string): boolean =>
+    isDeclaredRead(f) || staysVoid(f, system.nodes.kind === 'module');
+  const checks = check === undefined ? [] : checksOf(name, check);
+  const patienceMs = Math.max(MIN_SERVING_LIMIT_MS, progressMs === 'never' ? 0 : (progressMs ?? 0));
+  const ofInvariants = invariantCheckers(invariants ?? {}, {
+    workload: name,
+    withinMs: settleMs ?? catchUpMs ?? patienceMs,
+    isRead,
+  });
   const allowsLag = checks.some((one) => typeof one === 'function');
   const finals = final.map((draft, index) => ({
     id: `final-${index + 1}`,
@@ -334,9 +376,13 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       for (const f of plannedKinds({ clients })) checkName(name, f, operations, 'draw');
       for (const { f } of final) checkName(name, f, operations, 'final');
       for (const f of mayHang ?? []) checkName(name, f, operations, 'mayHang');
+      for (const f of reads ?? []) checkName(name, f, operations, 'reads');
+      for (const { of = [] } of Object.values(invariants ?? {}))
+        for (const f of [of].flat()) checkName(name, f, operations, 'an invariant');
       return { clients, workloadParams: {} };
     },
     clients: {
+      isRead,
       generate: ({ seed, cluster: { nodes } }, id, generated) =>
         drawOperations(source, id, generated, { nodes, prng: (label) => prngStream(seed, label) }),
     },
@@ -354,12 +400,17 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         ...(key === undefined ? {} : { key }),
         ...(drawn === undefined ? {} : { value: drawn }),
       };
-      const value = yield withClient(async (client: Client) => {
+      const value = yield withClient(async (opened: Client) => {
+        const client = (http?.clientFor(
+          opened as NodeHttpClient,
+          context,
+          timeoutMs ?? DEFAULT_TIMEOUT_MS,
+        ) ?? opened) as Client;
         const end = mustEnd(f) ? context?.beginCall?.() : undefined;
         const call = (): unknown => run.call(operations, client, draft);
         try {
           return await (forwards && run !== forward
-            ? watchCalls(client as CommandClient, system.client.errorOf, call)
+            ? watchCalls(client as CommandClient, { errorOf: system.client.errorOf, isRead }, call)
             : call());
         } catch (error) {
           if (isFailedAssertion(error)) context?.assertionFailed?.(thrownAssertion(error));
@@ -375,6 +426,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     limits: {
       timeoutMs,
       pipeline,
+      firstCalls: http === undefined ? FIRST_CALLS : HTTP_FIRST_CALLS,
       progress:
         progressMs === 'never'
           ? undefined
@@ -382,13 +434,18 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     },
     final:
       settleMs === undefined
-        ? finalPhaseOf(finals, catchUpMs ?? (allowsLag ? undefined : 0), progressMs)
+        ? finalPhaseOf(finals, readsOnly, catchUpMs ?? (allowsLag ? undefined : 0), patienceMs)
         : { kind: 'until-accepted', operations: () => finals, withinMs: settleMs },
-    checkers: checks.map((one) => ({
-      ...checkerOf(one),
-      toleratesStalls: true,
-      mistakesIn: (history) => mistakesIn(history, one, mayBeRead),
-    })),
+    checkers: [
+      ...checks.map(
+        (one): WorkloadChecker => ({
+          ...checkerOf(one),
+          toleratesStalls: true,
+          mistakesIn: (history) => mistakesIn(history, one, mayBeRead),
+        }),
+      ),
+      ...ofInvariants,
+    ],
     goals,
   };
   return workload;
@@ -411,13 +468,12 @@ function withClient<Client>(use: (client: Client) => unknown): ClientCall {
 /** Only reads can be tried without a record: another operation, such as `drain`, may change the data. */
 function finalPhaseOf(
   finals: readonly PlanOperation[],
+  readsOnly: boolean,
   ms: number | undefined,
-  progressMs: number | 'never' = 'never',
+  patienceMs: number,
 ): FinalPhase {
   const operations = (): readonly PlanOperation[] => finals;
-  const patienceMs = Math.max(MIN_SERVING_LIMIT_MS, progressMs === 'never' ? 0 : progressMs);
-  if (finals.every(({ f }) => f === 'read'))
-    return { kind: 'until-agreed', operations, withinMs: ms ?? patienceMs };
+  if (readsOnly) return { kind: 'until-agreed', operations, withinMs: ms ?? patienceMs };
   return ms === undefined
     ? { kind: 'repeated', operations, quietMs: DEFAULT_QUIET_MS, withinMs: patienceMs }
     : { kind: 'some-node', operations, quietMs: ms };

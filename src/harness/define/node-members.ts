@@ -52,6 +52,8 @@ export function imageOf({ name, image }: Definition): string | undefined {
 }
 
 export function checkImageMembers({ name, image }: Definition, program: NodeProgram): void {
+  if (image !== undefined && program?.cwd !== undefined)
+    throw invalid(`the program of ${name} has \`cwd\`, but runs in an image`, 'Leave `cwd` out.');
   if (image === undefined) {
     if (program?.image === undefined) return;
     throw invalid(
@@ -74,10 +76,10 @@ export function checkImageMembers({ name, image }: Definition, program: NodeProg
   }
 }
 
-const isWords = (value: unknown): value is readonly string[] =>
+export const isWords = (value: unknown): value is readonly string[] =>
   Array.isArray(value) && value.length > 0 && value.every((word) => typeof word === 'string');
 
-function forbidBeside(
+export function forbidBeside(
   name: string,
   definition: object,
   member: string,
@@ -116,6 +118,14 @@ export function checkClient(name: string, definition: { readonly client?: object
   );
 }
 
+/** Evaluates the `environment` of a module or a command for one node. */
+export function variablesOf(environment: unknown, node: object): NodeProgram['environment'] {
+  const variables: unknown = typeof environment === 'function' ? environment(node) : environment;
+  if (typeof variables !== 'object' || variables instanceof Promise)
+    throw new TypeError('`environment` must give an object of texts, such as { URL: db.url }');
+  return variables as NodeProgram['environment'];
+}
+
 const START_MEMBERS = ['id', 'host', 'ports', 'dial', 'nodes'];
 
 /** Turns a definition with `module` into one with `program` and `open`. The world adds the command. */
@@ -144,9 +154,7 @@ export function withoutModule(given: object): {
   const program = (self: object, nodes: object, used: object): NodeProgram => {
     const access = services.map((one) => [one, Reflect.get(used, one)]);
     const start = { ...self, nodes, ...Object.fromEntries(access) };
-    const variables: unknown = typeof environment === 'function' ? environment(start) : environment;
-    if (typeof variables !== 'object' || variables instanceof Promise)
-      throw new TypeError('`environment` must give an object of texts, such as { URL: db.url }');
+    const variables = variablesOf(environment, start);
     return { command: [], environment: { ...variables, [MODULE_START]: JSON.stringify(start) } };
   };
   return {

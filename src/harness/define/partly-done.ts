@@ -3,7 +3,6 @@
  * taken effect, so the operation must not be recorded as one that did not happen.
  */
 import type { ClassifyError } from '../interfaces/client-driver.ts';
-import { isReading } from '../interfaces/workload.ts';
 import type { CommandClient } from './command-client.ts';
 
 /** Its `cause` is the refusal of the last call. */
@@ -18,16 +17,21 @@ interface Calls {
   readonly refusals: Set<unknown>;
 }
 
+interface Rules {
+  readonly errorOf: ClassifyError;
+  isRead(f: string): boolean;
+}
+
 const watched = new WeakMap<CommandClient, Calls>();
 
 /** The client keeps its identity, because a test may store its own state in it. */
-function callsOf(client: CommandClient, errorOf: ClassifyError): Calls {
+function callsOf(client: CommandClient, { errorOf, isRead }: Rules): Calls {
   const known = watched.get(client);
   if (known !== undefined) return known;
   const calls: Calls = { writes: 0, refusals: new Set() };
   const invoke = client.invoke.bind(client);
   client.invoke = async (call) => {
-    const writes = isReading(call.f) ? 0 : 1;
+    const writes = isRead(call.f) ? 0 : 1;
     calls.writes += writes;
     try {
       return await invoke(call);
@@ -46,10 +50,10 @@ function callsOf(client: CommandClient, errorOf: ClassifyError): Calls {
 /** Rejects with a PartlyDoneError if the operation passes on the refusal of one call, and another of its calls may have written. */
 export async function watchCalls(
   client: CommandClient,
-  errorOf: ClassifyError,
+  rules: Rules,
   operation: () => unknown,
 ): Promise<unknown> {
-  const calls = callsOf(client, errorOf);
+  const calls = callsOf(client, rules);
   const writesBefore = calls.writes;
   try {
     return await operation();

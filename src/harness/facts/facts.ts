@@ -2,6 +2,7 @@
 
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
+import type { Observation } from '../interfaces/invariant.ts';
 import type { DiskEvent } from '../interfaces/machines.ts';
 import type { Searched } from '../interfaces/search.ts';
 import type { Assertion } from '../output/assertion-line.ts';
@@ -43,6 +44,9 @@ interface Notes {
   /** The violation for which the workload phase ended early. */
   readonly decided: string;
   readonly unsettled: Unsettled;
+  readonly invariant: Observation;
+  /** A mistake in the test, for which the run ended before its first fault. */
+  readonly mistake: string;
   readonly assertion: Assertion & { readonly node: number };
   /** The first fault of this kind that did not run, because its links had carried nothing. */
   readonly 'left-out': { readonly kind: string; readonly why: string };

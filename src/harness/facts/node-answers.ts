@@ -35,6 +35,7 @@ const isRejection = ({ completion: { type, error = '' } }: Call): boolean =>
 export class NodeAnswers {
   readonly #takesProgress: (node: number) => boolean;
   readonly #hasFinals: boolean;
+  readonly #isRead: (f: string) => boolean;
   readonly #tracks = new Map<string, Track>();
   readonly #keyTracks = new Map<string, Track>();
   readonly #roles = new Map<number, RoleSeen>();
@@ -48,6 +49,7 @@ export class NodeAnswers {
   constructor(workload: Workload, plan: Plan) {
     const { kindOf } = workload.system;
     this.#takesProgress = (node) => kindOf?.(node, plan.cluster.nodes)?.progress !== false;
+    this.#isRead = (f) => isReading(workload, f);
     this.#hasFinals = workload.final.operations(plan.workloadParams).length > 0;
   }
 
@@ -90,9 +92,11 @@ export class NodeAnswers {
   isOfReplica({ node, f, hasServed, unanswered }: Track): boolean {
     const last = unanswered.at(-1);
     if (hasServed || last === undefined || !isRejection(last)) return false;
-    if (f !== undefined) return !isReading(f);
+    if (f !== undefined) return !this.#isRead(f);
     const role = this.#roles.get(node)?.role;
-    const hasReads = ['read', 'get'].some((read) => this.#tracks.has(`${node} ${read}`));
+    const hasReads = [...this.#tracks.values()].some(
+      (one) => one.node === node && one.f !== undefined && this.#isRead(one.f),
+    );
     // Otherwise nothing could ever show that the node works.
     return !hasReads && role !== 'leader' && (role === 'follower' || this.#hasFinals);
   }
@@ -139,7 +143,7 @@ export class NodeAnswers {
       this.#silentKeys.delete(track);
       // A node that has a new role is seen with it a moment later.
       const isFirst = f !== undefined && key === undefined && type === 'ok' && track.answeredNs < 0;
-      if (isFirst && !isReading(f) && track.unanswered.filter(isRejection).length >= MIN_CALLS)
+      if (isFirst && !this.#isRead(f) && track.unanswered.filter(isRejection).length >= MIN_CALLS)
         this.#movable.add(f);
       track.answeredNs = time;
       track.unanswered = [];

@@ -43,6 +43,8 @@ export interface CoreDriver {
 export interface ClientLibrary<Connection = unknown> {
   /** A `library` runs in the process of the harness. With `command`, each connection is a program of its own. */
   readonly kind: 'library' | 'command';
+  /** Each connection is the harness's own HTTP client, so a workload may describe its operations as requests. */
+  readonly speaksHttp?: true;
   open(node: NodeAddress, all: readonly NodeAddress[], site?: ClientSite): Promise<Connection>;
   /** Without it, a call goes on after its operation has timed out. */
   close?(connection: Connection): unknown;

@@ -3,6 +3,8 @@ export interface NodeProgram {
   /** Program and arguments; in a container, what follows the entry point of the image. */
   readonly command: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
+  /** The working directory, as a path from the test file. Default: the node's own directory, which has `files` and `data`. */
+  readonly cwd?: string;
   /** Text files by their paths in the working directory, written before the first start. */
   readonly files?: Readonly<Record<string, string>>;
   /**

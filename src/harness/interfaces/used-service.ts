@@ -9,6 +9,8 @@ export interface UsedService<Access = unknown, Controls = unknown>
   extends ServiceStarter<Access, Controls> {
   /** Its faults, whose names begin with its name in `uses`. Their steps get the running service from `World.services`. */
   faults(name: string): readonly FaultKind[];
+  /** The environment variable from which applications usually read its address, such as `DATABASE_URL`. */
+  readonly variable?: string | undefined;
   /** Why it cannot run in this world, or undefined if it can. */
   whyNotIn?(world: WorldName): string | undefined;
 }

@@ -8,6 +8,7 @@ import type { Narration } from '../messages/narrator.ts';
 import type { ClusterSpec } from '../plan/plan.ts';
 import { allEnded } from '../support/all-ended.ts';
 import { fullMessageOf } from '../support/harness-error.ts';
+import type { QueryResult } from './invariant.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { ServiceProgram, SteppedProgram } from './service-program.ts';
@@ -21,6 +22,8 @@ export interface ServiceEnd {
   readonly text: string;
 }
 
+export type QueryAnswer = { readonly value: QueryResult } | { readonly error: unknown };
+
 export interface RunningService<Access = unknown> {
   /** Plain data for the program of one node. */
   accessOf(node: number): Access;
@@ -28,6 +31,8 @@ export interface RunningService<Access = unknown> {
   failure(): string | undefined;
   restarts?(): ServiceEnd | undefined;
   notes?(): readonly ServiceEnd[];
+  /** Present if it takes SQL. The query runs on a direct connection, which no fault of a link affects. */
+  query?(sql: string, done: (answer: QueryAnswer) => void): void;
   /** A real node loses its power, so it will not close its connections. */
   abandon?(node: number): void;
   /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
@@ -180,6 +185,13 @@ export class UsedServices {
 
   get(name: string): RunningService | undefined {
     return this.#running.get(name);
+  }
+
+  /** The services that take SQL, by their names. */
+  queries(): Map<string, NonNullable<RunningService['query']>> {
+    return new Map(
+      [...this.#running].flatMap(([name, { query }]) => (query ? [[name, query]] : [])),
+    );
   }
 
   /** Adds the node's access to each service. */

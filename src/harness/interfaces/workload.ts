@@ -8,6 +8,7 @@ import type { Program } from '../../program/program.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { GeneratedOperations, Plan, PlanClient, PlanOperation } from '../plan/plan.ts';
 import type { Evidence } from './evidence.ts';
+import type { Invariant } from './invariant.ts';
 import type { Goal } from './result.ts';
 import type { ScriptStep } from './script-step.ts';
 import type { System } from './system.ts';
@@ -50,6 +51,8 @@ export interface ClientHooks {
   prepare?(operation: PlanOperation): Program<void>;
   /** Returns true if the client now ends like a killed process, so that a new client runs the next operation. Default: `hasTimedOut`. */
   endsAfter?(operation: PlanOperation, result: OperationResult): boolean;
+  /** Returns true for an operation that changes nothing. Default: its name is `read` or `get`. */
+  isRead?(f: string): boolean;
   /** Classifies the errors that the workload's own operations return. Stored histories are checked with it too. */
   meaningOf?(error: string): ErrorMeaning | undefined;
   /** In a combined workload, returns the name of the workload that a client's entry belongs to. */
@@ -69,6 +72,15 @@ export interface Limits {
   readonly pipeline?: number | undefined;
   /** Present if each node has to respond, and each call has to end, while no fault is active. */
   readonly progress?: ProgressLimits | undefined;
+  /** Present if each kind of operation has to work before the first fault of a default run. */
+  readonly firstCalls?: FirstCalls | undefined;
+}
+
+export interface FirstCalls {
+  /** An operation that still fails after this time shows a mistake in the test. */
+  readonly withinMs: number;
+  /** A refusal does not show that an operation works, because a wrong path or body of a request is refused too. */
+  readonly mustSucceed: boolean;
 }
 
 interface ProgressLimits {
@@ -120,6 +132,8 @@ interface RepeatedRounds {
 export interface WorkloadChecker extends Checker<Evidence> {
   /** The checker reads `wholeOutput`, so the run keeps every line that the nodes print. */
   readonly readsOutput?: true;
+  /** The run evaluates this query, and records its result for the checker. */
+  readonly invariant?: Invariant;
   /** Finds mistakes in the workload that make the history unfit for this checker. Then no checker runs, and the run proves nothing. */
   mistakesIn?(history: Evidence['history']): readonly string[];
 }
@@ -170,6 +184,8 @@ export interface OperationContext {
   readonly prng: Prng;
   /** State that a client keeps between its operations (a lock that it holds). Emptied with its session. */
   readonly memory: Map<string, unknown>;
+  /** State that a client also keeps when it is opened again, such as its cookies. */
+  readonly lasting: Map<string, unknown>;
   /** Announces a call that has to end, also if the operation times out. The returned function reports its end. */
   readonly beginCall?: (() => () => void) | undefined;
   /** Reports an assertion that the operation has thrown, also after its timeout. */
@@ -194,7 +210,9 @@ export function* operationsOf(
 }
 
 /** These operations change nothing, so they can be repeated, and their success is no acknowledgement. */
-export const isReading = (f: string): boolean => f === 'read' || f === 'get';
+export function isReading(workload: Pick<Workload, 'clients'> | undefined, f: string): boolean {
+  return workload?.clients?.isRead?.(f) ?? (f === 'read' || f === 'get');
+}
 
 /** The harness stopped waiting for an operation that had begun. */
 export function hasTimedOut({ type, error }: OperationResult): boolean {

@@ -129,6 +129,13 @@ export function checkersIn(workloads: Iterable<Runnable>): readonly CheckerInfo[
   return [...byName.values()];
 }
 
+/** The history of a run that has ended at a mistake is too short to show others. */
+function mistakesOf(recording: Recording, checkers: Workload['checkers']): readonly string[] {
+  const [first] = factsOf(recording).notes('mistake');
+  if (first !== undefined) return [first.value];
+  return [...new Set(checkers.flatMap((checker) => checker.mistakesIn?.(recording.history) ?? []))];
+}
+
 /** `now`: wall milliseconds for the cost of each checker, given by the shell. */
 export function judge(
   plan: Plan,
@@ -146,9 +153,7 @@ export function judge(
   const starting = faults.find(({ isStillStarting }) => isStillStarting === true);
   if (starting !== undefined) return withLateService(plan, { ...recorded, faults }, starting);
   const ownCheckers = asWorkload(workload)?.checkers ?? [];
-  const mistakes = [
-    ...new Set(ownCheckers.flatMap((checker) => checker.mistakesIn?.(recorded.history) ?? [])),
-  ];
+  const mistakes = mistakesOf(recorded, ownCheckers);
   // If servers ended by themselves, this is usually why no operation succeeded.
   const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded, word).anomalies;
   const exits = exit === undefined ? [] : [exit.message];
@@ -231,8 +236,9 @@ export function judge(
   const down = serviceEnds.find(({ state }) => state === 'restarting');
   if (down !== undefined && verdict !== 'pass')
     return withoutService(plan, { ...recorded, faults }, down);
-  // What a run did not reach says nothing about a violation.
-  if (verdict === 'violation') found.delete('not-exercised');
+  // What a run did not reach says nothing about a violation, or about a mistake that ended it before its first fault.
+  const hasNotBegun = verdict === 'harness-error' && faults.length === 0 && plan.faults.length > 0;
+  if (verdict === 'violation' || hasNotBegun) found.delete('not-exercised');
   const uncounted =
     verdict === 'pass'
       ? [

@@ -4,11 +4,14 @@ import { counted, formatCount } from '../../base/counted.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import { factsOf, type Unsettled } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { ROWS_REMAIN } from './invariants.ts';
+
+const MAY_BE_LATE = ['assertion-failed', 'broken-always', ROWS_REMAIN];
 
 /** Other anomalies, such as a duplicate, stay however long one waits. A function that asserts may mean either. */
 export function mayBeLag({ verdict, loss, anomalies }: CheckResult): boolean {
   const kinds = new Set(anomalies.map(({ kind }) => kind));
-  const isLoss = loss !== undefined || kinds.has('assertion-failed') || kinds.has('broken-always');
+  const isLoss = loss !== undefined || MAY_BE_LATE.some((kind) => kinds.has(kind));
   return verdict === 'violation' && isLoss && kinds.size === 1;
 }
 

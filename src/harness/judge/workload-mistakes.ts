@@ -57,15 +57,18 @@ type Failed = HistoryEntry & { readonly reason?: string };
 /** The most frequent errors: `12 × write: timeout; 3 × read: NotConnected (wrong password)`. */
 export function errorsIn(entries: readonly HistoryEntry[]): string {
   const counts = new Map<string, number>();
+  // A reason may name the operation's value, so the first one stands for all.
+  const reasons = new Map<string, string>();
   for (const { type, f, error = 'error', reason } of entries as readonly Failed[]) {
     // A broken program is reported with its own error.
     if (type === 'invoke' || type === 'ok' || unknownOutcomeOf({ type, error }) === PROGRAM_FAILED)
       continue;
-    const text = `${f}: ${error}${reason === undefined ? '' : ` (${reason})`}`;
+    const text = `${f}: ${error}`;
+    if (reason !== undefined && !reasons.has(text)) reasons.set(text, ` (${reason})`);
     counts.set(text, (counts.get(text) ?? 0) + 1);
   }
   const most = [...counts].sort(([, a], [, b]) => b - a).slice(0, 3);
-  return most.map(([text, count]) => `${count} × ${text}`).join('; ');
+  return most.map(([text, count]) => `${count} × ${text}${reasons.get(text) ?? ''}`).join('; ');
 }
 
 /** So many operations of one kind must have been tried before their silence is a mistake. */

@@ -16,7 +16,7 @@ import { disksOf, streamsOf } from '../interfaces/machines.ts';
 import { sparedNodes } from '../interfaces/node-kinds.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
-import { isReading } from '../interfaces/workload.ts';
+import { isReading, type Workload } from '../interfaces/workload.ts';
 import type { Injection, ServerExit, World } from '../interfaces/world.ts';
 import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanPhase } from '../plan/plan.ts';
 import { collectExits } from '../world/shared/listeners.ts';
@@ -54,6 +54,8 @@ export interface NemesisOptions {
   readonly world: World;
   readonly recorder: HistoryRecorder;
   readonly system: System;
+  /** Absent in a run without clients. */
+  readonly workload?: Workload | undefined;
   readonly progress?: ProgressWatch | undefined;
   /** Starts a task in the background of the run. */
   spawn(task: Task): void;
@@ -94,7 +96,7 @@ export class Nemesis {
   #scheduledCount = 0;
 
   constructor(options: NemesisOptions) {
-    const { plan, world, recorder, system, progress, spawn } = options;
+    const { plan, world, recorder, system, workload, progress, spawn } = options;
     const kinds = faultKindsOf(system);
     const faults = this.#faults;
     const nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
@@ -146,7 +148,7 @@ export class Nemesis {
       ledger,
       victims,
       bound: this.bound,
-      reactions: new Reactions(world, recorder, { progress, hasCrashed }),
+      reactions: new Reactions(world, recorder, { progress, hasCrashed, workload }),
       oldConnections: new OldConnections(world, clock, () => faults.some((one) => one.isInjected)),
       failedStarts: this.failedStarts,
       progress,
@@ -199,7 +201,8 @@ export class Nemesis {
 
   operationSucceeded({ op, f, node }: HistoryEntry): void {
     this.bound.succeeded(required(op, 'the id of the operation'));
-    if (node !== undefined && !isReading(f)) this.#triggers.reached(node, ACKNOWLEDGED);
+    if (node !== undefined && !isReading(this.#options.workload, f))
+      this.#triggers.reached(node, ACKNOWLEDGED);
   }
 
   /** The run has shown a violation for certain. No further fault begins. */

@@ -3,7 +3,7 @@
 import { sleep, type Task } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { DiskWitness } from '../interfaces/machines.ts';
-import { isReading } from '../interfaces/workload.ts';
+import { isReading, type Workload } from '../interfaces/workload.ts';
 import type { World } from '../interfaces/world.ts';
 import { awaitServing, groupsLedIn, probeModes } from '../world/shared/ensemble.ts';
 
@@ -41,6 +41,7 @@ export interface ProgressWatch {
 }
 
 interface Watch {
+  readonly workload?: Workload | undefined;
   readonly progress: ProgressWatch | undefined;
   /** A node has ended by itself. It is not started again before the final phase. */
   hasCrashed(): boolean;
@@ -95,7 +96,9 @@ export class Reactions {
     const isBlocked = (): boolean => {
       const write = this.#recorder.entries.findLast(
         ({ type, f, node }) =>
-          type === 'ok' && !isReading(f) && (node === undefined || !victims.includes(node)),
+          type === 'ok' &&
+          !isReading(this.#watch.workload, f) &&
+          (node === undefined || !victims.includes(node)),
       );
       return write !== undefined && write.time < startNs - BLOCKED_MS * 1e6;
     };

@@ -28,7 +28,7 @@ const MIN_UPPER_MS = 300_000;
 const REPEAT_MS = 2000;
 
 /** Follows the progress of a system that may still deliver writes, and decides when the wait for it ends. */
-class Patience {
+export class Patience {
   readonly #run: RunContext;
   readonly #withinMs: number;
   readonly #startNs: number;

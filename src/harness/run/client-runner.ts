@@ -89,6 +89,7 @@ export class ClientRunner {
   /** Operations with `at` come so much later, so that the client does not hurry after it was slowed down. */
   #delayMs = 0;
   readonly #memory = new Map<string, unknown>();
+  readonly #lasting = new Map<string, unknown>();
 
   constructor(run: RunContext, options: RunnerOptions) {
     this.#run = run;
@@ -220,6 +221,7 @@ export class ClientRunner {
     return yield* workload.operation(op, {
       client: this.#options.id,
       memory: this.#memory,
+      lasting: this.#lasting,
       ...(watch && { beginCall: () => watch.beginCall(progress.invoke) }),
       assertionFailed: (assertion) =>
         this.#run.assertionFailed?.(client.session().server ?? CLIENTS, {

@@ -55,7 +55,7 @@ function distinctReads({ plan, workload }: RunContext): PlanOperation[] {
     ...plan.clients.map((client) => operationsOf(plan, client, workload)),
   ]) {
     for (const { f, key, value } of ops) {
-      if (!isReading(f) || (value ?? null) !== null || reads.has(`${f} ${key}`)) continue;
+      if (!isReading(workload, f) || (value ?? null) !== null || reads.has(`${f} ${key}`)) continue;
       const id = `${INITIAL_ID}${reads.size + 1}`;
       reads.set(`${f} ${key}`, { id, f, ...(key !== undefined && { key }) });
     }

@@ -18,6 +18,7 @@ import {
 import { followSteps } from './follow-steps.ts';
 import { healEverything, recover } from './heal-phase.ts';
 import { readInitialState } from './initial-state.ts';
+import { Invariants } from './invariants.ts';
 import { applyLoad } from './load-phase.ts';
 import { type AnyRun, EarlyEnd, Run } from './run.ts';
 import { type RunStatus, statusOf } from './run-status.ts';
@@ -33,6 +34,8 @@ function* runPhases(run: Run): Task {
   const modes = yield* requireServing(run, 'start');
   yield* setUp(run, modes);
   yield* readInitialState(run, run.clientNodes);
+  const invariants = new Invariants(run);
+  yield* invariants.start();
 
   yield* applyLoad(run);
 
@@ -46,6 +49,7 @@ function* runPhases(run: Run): Task {
     yield* giveUpOnSilentNodes(run, error.modes);
   }
   yield* readFinalState(run);
+  yield* run.waitFor('the invariants to hold', invariants.settle());
   yield* runDrill(run);
 }
 

@@ -10,6 +10,7 @@ import type { PlanClient } from '../plan/plan.ts';
 import { modesByNode, probeModes } from '../world/shared/ensemble.ts';
 import { betweenPhases } from './between-phases.ts';
 import { ClientRunner } from './client-runner.ts';
+import { checkFirstCalls } from './first-calls.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import { visitOldLeaders } from './old-leader.ts';
 import { paceOf } from './pace.ts';
@@ -33,6 +34,7 @@ export function* applyLoad(run: Run): Task {
     run.hasWaitedForWrite ||= isAboutWrite(finding);
   });
   startWatches(run);
+  run.spawn(checkFirstCalls(run));
 
   const isOver = (): boolean => {
     if (nemesis.isDecided) return true;

@@ -38,7 +38,8 @@ export function* visitOldLeaders(
   // A read can be repeated. Any other operation may have a value that must stay unique.
   const reads: PlanOperation[] = [];
   for (const client of plan.clients) {
-    for (const op of operationsOf(plan, client, run.workload)) if (isReading(op.f)) reads.push(op);
+    for (const op of operationsOf(plan, client, run.workload))
+      if (isReading(run.workload, op.f)) reads.push(op);
   }
   const firstId = 1 + Math.max(...plan.clients.map(({ id }) => id));
   const freeIds = Array.from({ length: VISITORS_MAX }, (_, index) => firstId + index);
@@ -51,7 +52,8 @@ export function* visitOldLeaders(
   };
   function* visit(node: number, { fault, nodes, sinceNs }: Isolation): Task {
     const written = recorder.entries.findLast(
-      (one) => one.type === 'ok' && !isReading(one.f) && !nodes.includes(one.node ?? 0),
+      (one) =>
+        one.type === 'ok' && !isReading(run.workload, one.f) && !nodes.includes(one.node ?? 0),
     );
     const isAfterWrite = (written?.time ?? 0) > sinceNs;
     const connecting = [...visitors.keys()].filter((one) => !one.isConnected).length;

@@ -86,7 +86,12 @@ function checkOperation(
   if (isKnown && plan.file !== undefined) return;
   try {
     workload
-      .operation(operation, { client, prng: prngStream(plan.seed, id), memory: new Map() })
+      .operation(operation, {
+        client,
+        prng: prngStream(plan.seed, id),
+        memory: new Map(),
+        lasting: new Map(),
+      })
       .next();
   } catch (error) {
     const isMistake =

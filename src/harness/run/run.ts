@@ -109,7 +109,15 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
     this.exits = collectExits(world);
     this.journal = observerOf(system, 'sessions')?.journal(() => world.nowNs());
     this.progress = progress;
-    this.nemesis = new Nemesis({ plan, world, recorder, system, progress, spawn: this.spawn });
+    this.nemesis = new Nemesis({
+      plan,
+      world,
+      recorder,
+      system,
+      workload: withClients,
+      progress,
+      spawn: this.spawn,
+    });
     this.#output = hasOutput(world) ? collectOutput(world) : undefined;
     this.#wholeOutput = readsOutput === true ? this.#output?.keepWhole() : undefined;
     this.#noteAssertion = assertionNotes(recorder, (text) => this.nemesis.decide(text));

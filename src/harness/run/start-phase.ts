@@ -16,7 +16,7 @@ const SETUP_ATTEMPTS = 5;
 const SETUP_RETRY_MS = 1000;
 
 /** Records a mistake of the test or the host, and returns the error that ends the run. */
-function cannotBegin(run: AnyRun, problem: string): EarlyEnd {
+export function cannotBegin(run: AnyRun, problem: string): EarlyEnd {
   run.problem(problem);
   return new EarlyEnd();
 }

@@ -95,20 +95,23 @@ export function* readEverywhere(
   return { endings, entries: recorder.entries };
 }
 
-/** Judges the history as if the trial reads were the final ones. */
-export function violationsWith(
-  { plan, recorder, workload }: RunContext,
-  entries: Trial['entries'],
-): readonly CheckResult[] {
+/** Returns the history as if the trial reads were the final ones. */
+export function historyWith({ recorder }: RunContext, entries: Trial['entries']): HistoryEntry[] {
   const finals = entries.map(({ index, client = 0, ...entry }) => ({
     ...entry,
     index: recorder.entries.length + index,
     client: client - TRIAL_CLIENT_ID + FINAL_CLIENT_ID,
   }));
-  const history = [...recorder.entries, ...finals];
+  return [...recorder.entries, ...finals];
+}
+
+export function violationsWith(run: RunContext, entries: Trial['entries']): readonly CheckResult[] {
+  const { plan, workload } = run;
+  const history = historyWith(run, entries);
   // Only the history is passed on, so the checkers cannot use the evidence of a simulation.
   const evidence = { plan, isSimulated: false, history, events: new Map() };
   return (workload.checkers ?? [])
+    .filter(({ invariant }) => invariant === undefined)
     .flatMap((checker) => checkSafely(checker.name, (known) => checker.check(known), evidence))
     .filter(({ verdict }) => verdict === 'violation');
 }

@@ -1,6 +1,7 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
 import { randomBytes } from 'node:crypto';
+import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type {
   HostAndPort,
   Orphan,
@@ -42,6 +43,10 @@ export interface ServiceDescription
   readonly refusals?: Refusals;
   /** The script of `Watchdog` that removes the shared memory of a killed server. */
   readonly removeSharedMemory?: string;
+  /** See `UsedService`. */
+  readonly variable?: string;
+  /** Present if the server takes SQL. It returns the function that runs the queries of one run. */
+  queries?(): (at: Login, sql: string) => Promise<QueryResult>;
   /** Makes the password of a real run. */
   makePassword?(): string | undefined;
   /** How long a connection is idle before the server sends a keep-alive probe. */

@@ -9,6 +9,8 @@ const HEAD_BYTES = 4096;
 /** The trace shows so many rows of a result. */
 const ROWS_MAX = 10;
 const VERSION = 3;
+/** The size of the type and the format that follow the name of a column. */
+const COLUMN_BYTES = 18;
 /** The `application_name` of the harness's own sessions. */
 export const OWN_NAME = 'umpire';
 /** These statements change no data, unless they have a sign of a write or call a function. */
@@ -79,6 +81,19 @@ function parametersOf(bind: Buffer): Record<string, string> {
 /** The server does not repeat the format of a prepared statement, so the bytes have to show it. */
 const rowOf = (body: Buffer): string =>
   `(${valuesIn(body, 0, (_, bytes) => bytes.includes(0) || !isUtf8(bytes)).join(', ')})`;
+
+/** The values of a message DataRow in text form. */
+export const textRowOf = (body: Buffer): string[] => valuesIn(body, 0, () => false);
+
+/** The names in a message RowDescription. */
+export function columnsOf(body: Buffer): string[] {
+  const names: string[] = [];
+  for (let at = 2, end = body.indexOf(0, at); end >= 0; end = body.indexOf(0, at)) {
+    names.push(body.toString('utf8', at, end));
+    at = end + 1 + COLUMN_BYTES;
+  }
+  return names;
+}
 
 /** One field of a message ErrorResponse. */
 export const errorField = (body: Buffer, code: string): string | undefined =>

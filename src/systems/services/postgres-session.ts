@@ -3,9 +3,10 @@
  * It shares its parser with the fault proxy, so `pg-protocol` would add a second one.
  */
 import { connect, type Socket } from 'node:net';
+import type { QueryResult, Row } from '../../harness/interfaces/invariant.ts';
 import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
 import type { Login } from './description.ts';
-import { errorField, OWN_NAME, readBody } from './postgres-protocol.ts';
+import { columnsOf, errorField, OWN_NAME, readBody, textRowOf } from './postgres-protocol.ts';
 
 const ANSWER_MS = 60_000;
 const ASKS_PASSWORD = 3;
@@ -27,6 +28,8 @@ export class Session {
   #answered: (error: Buffer | undefined) => void = () => {};
   readonly #closed: Promise<never>;
   #error: Buffer | undefined;
+  /** Present while `select` waits. It has the result of each statement. */
+  #results: { readonly columns: Row; readonly rows: Row[] }[] | undefined;
   isInTransaction = false;
   /** Of the last statement. */
   rowCount = 0;
@@ -53,6 +56,8 @@ export class Session {
         this.#socket.write(framed('p', `${password}\0`));
       if (type === 'E') this.#error ??= body;
       if (type === 'D') this.value = body.toString('utf8', VALUE_OFFSET);
+      if (type === 'T') this.#results?.push({ columns: columnsOf(body), rows: [] });
+      if (type === 'D') this.#results?.at(-1)?.rows.push(textRowOf(body));
       if (type === 'C') this.rowCount = Number(/\d*(?=\0)/.exec(body.toString())?.[0]);
       if (type !== 'Z') continue;
       this.#socket.setTimeout(0);
@@ -80,6 +85,22 @@ export class Session {
   /** The server ignores the rows unless it waits for some. */
   query(sql: string, rows = ''): Promise<Buffer | undefined> {
     return this.#ask(framed('Q', `${sql}\0`), framed('d', rows), framed('c', ''));
+  }
+
+  /** Rejects unless the text has exactly one statement that returns rows. */
+  async select(sql: string): Promise<QueryResult> {
+    const results: { readonly columns: Row; readonly rows: Row[] }[] = [];
+    this.#results = results;
+    const error = await this.query(sql);
+    this.#results = undefined;
+    if (error !== undefined) throw new Error(textOf(error));
+    const [result, other] = results;
+    if (result === undefined || other !== undefined) throw new Error('it must be one SELECT');
+    return result;
+  }
+
+  get isClosed(): boolean {
+    return this.#socket.destroyed;
   }
 
   close(): void {

@@ -8,6 +8,7 @@ import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
+import { postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
 import { runScript } from './postgres-script.ts';
 import { Session } from './postgres-session.ts';
@@ -145,6 +146,8 @@ export function postgres(
   return describedService(options, {
     port: 5432,
     protocol: postgresProtocol,
+    variable: 'DATABASE_URL',
+    queries: () => postgresQueries(() => database),
     makePassword: randomPassword,
     removeSharedMemory: REMOVE_SHARED_MEMORY,
     keepAliveMs: (at) => askKeepAliveMs(at, database),

@@ -81,6 +81,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
   return describedService(options, {
     port: 6379,
     protocol: redisProtocol,
+    variable: 'REDIS_URL',
     refusals: redisRefusals(settings.requirepass),
     makePassword: () => (own === undefined && !hasOwnUsers ? randomPassword() : own || undefined),
     keepAliveMs: async () => 1000 * Number(settings['tcp-keepalive'] ?? 300) || undefined,

@@ -4,7 +4,7 @@ import { messageOf } from '../../base/thrown.ts';
 import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
 import type { ServiceProgram, SteppedProgram } from '../../harness/interfaces/service-program.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
-import type { Resume, ServiceEnd } from '../../harness/interfaces/used-services.ts';
+import type { QueryAnswer, Resume, ServiceEnd } from '../../harness/interfaces/used-services.ts';
 import {
   REFUSALS,
   SERVICE_FAULTS,
@@ -110,9 +110,14 @@ export function describedService(
   };
   const running = <Server extends ServiceProgram & Login>(server: Server) => {
     const { password } = server;
+    const select = description.queries?.();
     let wasKilled = false;
     return {
       ...server,
+      ...(select && {
+        query: (sql: string, done: (answer: QueryAnswer) => void) =>
+          server.operate?.((at) => select(at, sql), done),
+      }),
       accessOf(node: number): ServiceAccess {
         const { host, port } = server.linkOf(node);
         const url = urlOf({ host, port, password });
@@ -133,6 +138,7 @@ export function describedService(
     };
   };
   return {
+    variable: description.variable,
     faults: (name) => faults.map((fault) => serviceFault(name, fault, refusals)),
     whyNotIn(world) {
       if (world === 'namespace' && image !== undefined)

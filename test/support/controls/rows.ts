@@ -56,7 +56,7 @@ function sentenceFor(system, { f, how, when }) {
   if (FAILURES.includes(how)) {
     const mayNeverSucceed = f && (when === WHENS[0] || (f === 'release' && when === WHENS[2]));
     return mayNeverSucceed
-      ? /^Unavailable|^The run did not test|^The run proves nothing: (none of|the final operation)/
+      ? /^Unavailable|^The run did not test|^The run proves nothing: (none of|the (final )?operation)/
       : /^Unavailable/;
   }
   if (system !== 'set') return /^Not linearizable/;

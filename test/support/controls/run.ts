@@ -13,7 +13,8 @@ import { simulatedWorkload } from '../programs/test-files.ts';
 
 export function writeTestFile(folder, row) {
   const file = join(folder, 'umpire.mjs');
-  const source = join(import.meta.dirname, row.test === undefined ? 'control.mjs' : 'cases.mjs');
+  const usual = row.test === undefined ? 'control.mjs' : 'cases.mjs';
+  const source = join(import.meta.dirname, row.source ?? usual);
   const text = `import { control } from ${JSON.stringify(source)};\nexport const workload = control(${JSON.stringify(row)});`;
   writeFileSync(file, text);
   return file;

@@ -1,6 +1,6 @@
 /** Reads `node FILE ARGUMENTS` from the command of a node, also where it is the only line of a shell script. */
 import { existsSync } from 'node:fs';
-import { basename, isAbsolute } from 'node:path';
+import { basename, isAbsolute, resolve } from 'node:path';
 import { isTypeScriptFile, TRANSLATIONS } from '../../../build/typescript-sources.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { HarnessError } from '../../support/harness-error.ts';
@@ -40,7 +40,7 @@ function wordsOfScript(script: string): readonly string[] | undefined {
 }
 
 export function launchOf(node: NodeProgram): Launch {
-  const { command, files = {}, environment = {} } = node;
+  const { command, files = {}, environment = {}, cwd } = node;
   const refused = (why: string): HarnessError =>
     new HarnessError(
       'not-simulated',
@@ -64,10 +64,11 @@ export function launchOf(node: NodeProgram): Launch {
     if (!IDLE_OPTION.test(option))
       throw refused(`A simulation does not have Node's option ${option}.`);
   }
+  if (cwd !== undefined && argv[0] !== undefined) argv[0] = resolve(cwd, argv[0]);
   const [file = ''] = argv;
   if (!isAbsolute(file) || ![file, `${file}.js`].some((path) => existsSync(path))) {
     throw refused(`A simulation needs the absolute path of an existing file, and got "${file}".`);
   }
   const isPlainNode = !hasHooks && !isTypeScriptFile(file);
-  return { argv, environment: withInherited(environment), uid: uidOf(node), isPlainNode };
+  return { argv, cwd, environment: withInherited(environment), uid: uidOf(node), isPlainNode };
 }

@@ -29,7 +29,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { fullMessageOf } from '../../support/harness-error.ts';
 import { BaseWorld } from '../shared/base-world.ts';
 import { readableOutput } from '../shared/listeners.ts';
-import { NodeStarts } from '../shared/node-starts.ts';
+import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
 import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { launchOf } from './command.ts';
@@ -385,10 +385,12 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   #startsOf(node: number): NodeStarts {
     const known = this.#starts.get(node);
     if (known !== undefined) return known;
-    const { system, plan } = this.#options;
+    const { system, plan, folder } = this.#options;
     const self = this.#addresses[node - 1] as NodeAddress;
     const program = required(programOf(system), 'the program of the nodes');
-    const starts = new NodeStarts((start) => program(self, this.#addresses, plan.cluster, start));
+    const starts = new NodeStarts((start) =>
+      withAbsoluteCwd(program(self, this.#addresses, plan.cluster, start), folder),
+    );
     this.#starts.set(node, starts);
     this.#computer(node).install(starts.first.files);
     return starts;

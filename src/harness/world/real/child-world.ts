@@ -10,7 +10,7 @@ import { HarnessError } from '../../support/harness-error.ts';
 import { whyNoMount } from '../fuse/mount.ts';
 import { ModuleChannel } from '../module/channel.ts';
 import { moduleCommand } from '../module/module-command.ts';
-import { NodeStarts } from '../shared/node-starts.ts';
+import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
 import { faketimeLibrary } from './clock-fault.ts';
 import { diskSupport } from './real-disks.ts';
 import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts';
@@ -88,7 +88,7 @@ export abstract class ChildWorld extends RealWorld {
     for (const [index, { seen, ...surroundings }] of placements.entries()) {
       const self = this.nodes[index] as NodeAddress;
       const starts = new NodeStarts((start) => {
-        const given = program(self, seen, cluster, start);
+        const given = withAbsoluteCwd(program(self, seen, cluster, start), folder);
         return command ? { ...given, ...command } : given;
       });
       const server = new ServerProcess({

@@ -60,7 +60,7 @@ export function writeTexts(directory: string, { files = {} }: NodeProgram): void
   }
 }
 
-/** A path counts from the node's directory. */
+/** A path counts from the node's working directory. */
 function isInstalled(program: string, directory: string): boolean {
   if (program.includes('/')) return existsSync(resolve(directory, program));
   // The package `which` is not used, because its current version needs Node.js 22.
@@ -127,7 +127,8 @@ export class ServerProcess implements RealServer {
       return;
     }
     const [name = ''] = program.command;
-    if (!isInstalled(name, directory)) {
+    const { cwd = directory } = program;
+    if (!isInstalled(name, cwd)) {
       done(`the program ${name} is not installed, or not in the PATH`);
       return;
     }
@@ -143,7 +144,7 @@ export class ServerProcess implements RealServer {
     this.#hasRun = true;
     const [command = '', ...args] = [...launcher, ...asUser, ...program.command];
     const child = spawn(command, args, {
-      cwd: directory,
+      cwd,
       stdio: ['pipe', 'pipe', 'pipe', ...(channel ? ['pipe' as const] : [])],
       // In a group of its own: an interrupt from the terminal is for the harness alone.
       detached: true,

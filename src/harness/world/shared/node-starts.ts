@@ -1,6 +1,12 @@
 /** Counts the starts of one node, and gives each its program. */
+import { resolve } from 'node:path';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { NodeStart } from '../../interfaces/nodes.ts';
+
+/** `folder` is that of the test file. */
+export function withAbsoluteCwd(program: NodeProgram, folder = '.'): NodeProgram {
+  return program.cwd === undefined ? program : { ...program, cwd: resolve(folder, program.cwd) };
+}
 
 export class NodeStarts {
   readonly first: NodeProgram;

@@ -1,0 +1,200 @@
+/** Turns the `requests` and the `login` of a workload into operations of an HTTP client. */
+
+import type { Prng } from '../../base/prng.ts';
+import { FINAL_CLIENT_ID, textField } from '../../checker/report.ts';
+import type { System } from '../interfaces/system.ts';
+import type { OperationContext } from '../interfaces/workload.ts';
+import { HarnessError } from '../support/harness-error.ts';
+import { checkArgument, RULES, type Rule } from '../world/programs/script-arguments.ts';
+import type { Draft } from './drawn-operations.ts';
+import {
+  type HttpClient,
+  HttpError,
+  type HttpRequest,
+  type HttpResponse,
+  HttpSession,
+  isSafeMethod,
+  methodOf,
+  type NodeHttpClient,
+} from './http-client.ts';
+import { refuseUnknownMembers, requireMembers } from './required-members.ts';
+
+/** A constant, or a function of the operation's value and key. */
+type Computed<Result, Value> = Result | ((value: Value, key: string | undefined) => Result);
+
+/** One entry of `requests`. Without `draw`, the value of an operation is a number that no other operation of the run has. */
+export interface RequestDefinition<Value = number>
+  extends Pick<HttpRequest, 'method' | 'idempotent' | 'outcome'> {
+  /** It begins with `/`, and may have a query. */
+  readonly path: Computed<string, Value>;
+  /** An object or an array is sent as JSON. */
+  readonly body?: Computed<object | string, Value>;
+  readonly headers?: Computed<Readonly<Record<string, string>>, Value>;
+  /** Returns the result that the checks get. Default: the body. */
+  result?(response: HttpResponse): unknown;
+}
+
+/** A request of `login`. Its value is the number of the client, from 0. */
+export interface LoginDefinition extends Omit<RequestDefinition, 'result'> {
+  /** Returns the bearer token for later requests. Default: `token`, `access_token` or `accessToken` of the body. */
+  token?(response: HttpResponse): string | undefined;
+}
+
+/** The properties that only a workload with an HTTP client has. */
+export interface HttpWorkloadDefinition<Value = number> {
+  /** Operations that are one HTTP request each, by their names. */
+  readonly requests?: Readonly<Record<string, RequestDefinition<Value>>>;
+  /**
+   * Each client sends these requests before its first operation, and again after status 401. Only the last one has to succeed,
+   * so an earlier one can register a user that may exist already.
+   */
+  readonly login?: LoginDefinition | readonly LoginDefinition[];
+}
+
+type Operation = (client: HttpClient, operation: Draft) => unknown;
+
+const TOKEN_NAMES = ['token', 'access_token', 'accessToken'];
+const SESSION = 'http-session';
+
+const orFunction = ([words, holds]: Rule): Rule => [
+  `${words}, or a function that returns one`,
+  (value) => typeof value === 'function' || holds(value),
+];
+const COMMON_RULES = {
+  method: ['a word such as POST', (value) => /^[a-z]+$/i.test(`${value}`)],
+  path: orFunction(['a string that begins with /', (value) => `${value}`.startsWith('/')]),
+  body: orFunction([
+    'an object or a string',
+    (value) => typeof value === 'object' || typeof value === 'string',
+  ]),
+  headers: orFunction(['an object', (value) => typeof value === 'object']),
+  idempotent: RULES.flag,
+  outcome: RULES.condition,
+} satisfies Record<string, Rule>;
+
+function checkRequest(subject: string, request: object, own: 'result' | 'token'): void {
+  const rules: Record<string, Rule> = { ...COMMON_RULES, [own]: RULES.condition };
+  checkArgument(subject, request, [
+    "an object such as { method: 'POST', path: '/orders' }",
+    (value) => value?.constructor === Object,
+  ]);
+  const known = Object.fromEntries(Object.keys(rules).map((name) => [name, true as const]));
+  refuseUnknownMembers(subject, request, known);
+  for (const [name, rule] of Object.entries(rules)) {
+    const value: unknown = Reflect.get(request, name);
+    if (value !== undefined || name === 'path') checkArgument(`${name} of ${subject}`, value, rule);
+  }
+}
+
+function requestOf(
+  { method, path, body, headers, idempotent, outcome }: Omit<RequestDefinition<never>, 'result'>,
+  { value, key }: Omit<Draft, 'f'>,
+): HttpRequest {
+  const computed = <Result>(member: Computed<Result, never>): Result =>
+    member instanceof Function ? member(value as never, key) : member;
+  return {
+    method: methodOf({ method, body }),
+    path: computed(path),
+    body: computed(body),
+    headers: computed(headers),
+    idempotent,
+    ...(outcome && { outcome }),
+  };
+}
+
+const usualToken = ({ body }: HttpResponse): string | undefined =>
+  TOKEN_NAMES.map((name) => textField(body, name)).find(Boolean);
+
+class HttpWorkload {
+  /** The workload's own functions, and one for each request. */
+  readonly operations: Readonly<Record<string, Operation>>;
+  /** The names of the requests whose methods change nothing. */
+  readonly reads: readonly string[];
+  readonly #logins: readonly LoginDefinition[];
+
+  constructor(
+    name: string,
+    { requests = {}, login = [] }: HttpWorkloadDefinition<never>,
+    functions: Readonly<Record<string, Operation>>,
+  ) {
+    const operations = { ...functions };
+    for (const [f, request] of Object.entries(requests)) {
+      checkRequest(`the request ${f} of the workload ${name}`, request, 'result');
+      if (f in functions) {
+        throw new HarnessError(
+          'definition-invalid',
+          `the workload ${name} has ${f} in both \`requests\` and \`operations\``,
+          'Rename one of them.',
+        );
+      }
+      operations[f] = async (client, draft) => {
+        const response = await client.request(requestOf(request, draft));
+        return request.result === undefined ? response.body : request.result(response);
+      };
+    }
+    this.operations = operations;
+    this.reads = Object.entries(requests)
+      .filter(([, request]) => isSafeMethod(methodOf(request)))
+      .map(([f]) => f);
+    this.#logins = [login].flat();
+    for (const one of this.#logins) checkRequest(`the login of the workload ${name}`, one, 'token');
+  }
+
+  /** Returns the default `draw`: all operations but the final ones are equally likely, and each has its id as its value. */
+  drawWithout(finals: readonly Draft[]): ((random: Prng, id: number) => Draft) | undefined {
+    const names = Object.keys(this.operations).filter((f) => finals.every((one) => one.f !== f));
+    if (names.length === 0) return undefined;
+    return (random, id) => ({ f: random.pick(names), value: id });
+  }
+
+  /** Returns the client for one operation, with the session that the earlier operations of this client have left. */
+  clientFor(opened: NodeHttpClient, context: OperationContext, timeoutMs: number): HttpClient {
+    const { lasting, prng, client } = context;
+    const session = (lasting.get(SESSION) as HttpSession | undefined) ?? new HttpSession();
+    lasting.set(SESSION, session);
+    // The clients of the final operations use the account of the first client.
+    const value = client < FINAL_CLIENT_ID ? client : 0;
+    const logIn = async (anonymous: HttpClient): Promise<void> => {
+      session.token = undefined;
+      for (const login of this.#logins) {
+        try {
+          const response = await anonymous.request(requestOf(login, { value }));
+          session.token = (login.token ?? usualToken)(response) ?? session.token;
+        } catch (error) {
+          const cause = error instanceof HttpError ? error : (error as Error).cause;
+          if (login === this.#logins.at(-1) || !(cause instanceof HttpError)) throw error;
+        }
+      }
+    };
+    return opened.within({ session, prng, timeoutMs, ...(this.#logins.length > 0 && { logIn }) });
+  }
+}
+
+interface Given extends HttpWorkloadDefinition<never> {
+  readonly name: string;
+  readonly draw?: unknown;
+  readonly final?: readonly Draft[];
+  readonly operations?: HttpWorkload['operations'];
+}
+
+/** If the clients of the system speak HTTP, `plain` has the requests as `operations`, and the default `draw`. */
+export function withoutRequests(
+  { client }: System,
+  given: object,
+): { readonly plain: object; readonly http?: HttpWorkload } {
+  const definition = given as Given;
+  const { requests, login, ...others } = definition;
+  const { name, final = [], operations } = others;
+  if (client.kind === 'core' || client.speaksHttp !== true) {
+    if ((requests ?? login) === undefined) return { plain: given };
+    throw new HarnessError(
+      'definition-invalid',
+      `the workload ${name} has \`requests\` or \`login\`, but its system has a client of its own`,
+      'Leave `open`, `client` and `module` out of the system.',
+    );
+  }
+  if (operations === undefined) requireMembers(`the workload ${name}`, definition, ['requests']);
+  const http = new HttpWorkload(name, definition, operations ?? {});
+  const draw = others.draw ?? http.drawWithout(final);
+  return { plain: { ...others, draw, operations: http.operations }, http };
+}

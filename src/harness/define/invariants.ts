@@ -1,0 +1,92 @@
+/** Checks the `invariants` of a workload, and turns each into a checker. */
+
+import { factsOf } from '../facts/facts.ts';
+import type { Invariant } from '../interfaces/invariant.ts';
+import type { WorkloadChecker } from '../interfaces/workload.ts';
+import { checkInvariant, promiseOf } from '../judge/invariants.ts';
+import { HarnessError } from '../support/harness-error.ts';
+import { checkArgument } from '../world/programs/script-arguments.ts';
+import { refuseUnknownMembers } from './required-members.ts';
+
+/** One entry of `invariants`. It has one of the three queries, which runs in a read-only session of PostgreSQL. */
+export interface InvariantDefinition {
+  /** This query never returns a row. It runs twice a second. */
+  readonly alwaysEmpty?: string;
+  /** This query returns no row once the faults are over and the system has settled. */
+  readonly eventuallyEmpty?: string;
+  /** Once the system has settled, the first column of this query has the value of each acknowledged operation exactly once. */
+  readonly exactlyOnce?: string;
+  /** The names of the operations that the query is about. Default: all that do not only read. */
+  readonly of?: string | readonly string[];
+  /** The name of the service. It is needed only if the system has several PostgreSQL servers. */
+  readonly database?: string;
+}
+
+const KINDS = {
+  alwaysEmpty: 'always-empty',
+  eventuallyEmpty: 'eventually-empty',
+  exactlyOnce: 'exactly-once',
+} as const;
+const QUERY_MEMBERS = Object.keys(KINDS) as (keyof typeof KINDS)[];
+
+export interface InvariantSetting {
+  readonly workload: string;
+  readonly withinMs: number;
+  isRead(f: string): boolean;
+}
+
+function invariantOf(
+  name: string,
+  definition: InvariantDefinition,
+  { workload, withinMs, isRead }: InvariantSetting,
+): Invariant {
+  const subject = `the invariant "${name}" of the workload ${workload}`;
+  checkArgument(subject, definition, [
+    "an object such as { alwaysEmpty: 'SELECT …' }",
+    (value) => value?.constructor === Object,
+  ]);
+  refuseUnknownMembers(subject, definition, {
+    alwaysEmpty: true,
+    eventuallyEmpty: true,
+    exactlyOnce: true,
+    of: true,
+    database: true,
+  });
+  const [member, other] = QUERY_MEMBERS.filter((one) => definition[one] !== undefined);
+  const sql = member && definition[member];
+  if (member === undefined || other !== undefined || typeof sql !== 'string') {
+    throw new HarnessError(
+      'definition-invalid',
+      `${subject} needs exactly one query`,
+      `Give it a string in one of ${QUERY_MEMBERS.join(', ')}.`,
+    );
+  }
+  const { of, database } = definition;
+  const named = of === undefined ? undefined : [of].flat();
+  const concerns = (f: string): boolean => named?.includes(f) ?? !isRead(f);
+  return { name, kind: KINDS[member], sql, database, concerns, withinMs };
+}
+
+export function invariantCheckers(
+  definitions: Readonly<Record<string, InvariantDefinition>>,
+  setting: InvariantSetting,
+): WorkloadChecker[] {
+  checkArgument(`invariants of the workload ${setting.workload}`, definitions, [
+    "an object such as { 'no balance is negative': { alwaysEmpty: 'SELECT …' } }",
+    (value) => value?.constructor === Object,
+  ]);
+  return Object.entries(definitions).map(([name, definition]) => {
+    const invariant = invariantOf(name, definition, setting);
+    return {
+      name,
+      promise: promiseOf(invariant),
+      invariant,
+      toleratesStalls: true,
+      check(evidence) {
+        const facts = factsOf(evidence);
+        const note = facts.notes('invariant').findLast(({ value }) => value.invariant === name);
+        return [checkInvariant(invariant, facts.operations, note)];
+      },
+    };
+  });
+}

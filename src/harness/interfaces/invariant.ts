@@ -1,0 +1,49 @@
+/** A rule about the data in a database. The run evaluates its query on a direct connection, and records what a checker needs. */
+
+/** The values are in the database's text form. */
+export type Row = readonly string[];
+
+export interface QueryResult {
+  readonly columns: Row;
+  readonly rows: readonly Row[];
+}
+
+export interface Invariant {
+  readonly name: string;
+  /**
+   * - `always-empty`: the query never returns a row.
+   * - `eventually-empty`: it returns no row once the system has settled.
+   * - `exactly-once`: then its first column has the value of each acknowledged write once.
+   */
+  readonly kind: 'always-empty' | 'eventually-empty' | 'exactly-once';
+  readonly sql: string;
+  /** The name of the service. It may be left out if only one service takes SQL. */
+  readonly database: string | undefined;
+  /** True for the operations whose values the query returns, or which may have written its rows. */
+  concerns(f: string): boolean;
+  /** The wait for a system that is still settling ends after so many milliseconds without progress. */
+  readonly withinMs: number;
+}
+
+/** The note that a run adds to its history for an invariant: its violation, or else the last result of its query. */
+export interface Observation {
+  readonly invariant: string;
+  /** The length of the history when the query began. */
+  readonly sinceIndex: number;
+  /** The number of rows. */
+  readonly count: number;
+  /** How often the query has succeeded in this run. */
+  readonly looks: number;
+  /** Operations or faults were still to come, so a row that is missing may only be late. */
+  readonly isEarly?: true;
+  /** The first rows, unless the data of services must not be stored. */
+  readonly sample?: QueryResult;
+  /** For a query that must be empty: the first row appeared between these two indices of the history. */
+  readonly appeared?: readonly [number, number];
+  /** For `exactly-once`: the values that operations have sent, each as often as it was returned. */
+  readonly values?: readonly string[];
+  /** The sent values that the query returned before the first operation. They prove nothing. */
+  readonly initial?: readonly string[];
+  /** For `exactly-once`: the number of new rows whose values no operation has sent. */
+  readonly foreign?: number;
+}

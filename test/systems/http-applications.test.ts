@@ -1,0 +1,86 @@
+/** The controls of requests and invariants: a correct shop passes, and each of its model-planted mistakes gets its own verdict. */
+import { describe, expect, test } from 'vitest';
+import { scratchFolder } from '../support/cli/releases.ts';
+import { runRow, simulateRow } from '../support/controls/run.ts';
+
+const source = '../shop/shop.mjs';
+const QUIET = { source, hasNoFaults: true, timeLimitMs: 3000 };
+const QUICK_LOOK = { source, timeLimitMs: 10_000 };
+const lostReplies = { source, world: 'simulation', timeLimitMs: 2000 };
+const under = (fault) => ['--nemesis', fault, '--shrink-budget', '0'];
+const textOf = ({ sentence, reasons }) => [sentence, ...reasons].join('\n');
+
+describe('a correct application passes', () => {
+  test('with all three kinds of invariants', async () => {
+    const { verdict, checks, sentence } = await simulateRow(QUICK_LOOK);
+    expect(verdict, sentence).toBe('pass');
+    const looked = Object.fromEntries(checks.map((one) => [one.checker, one.looked]));
+    expect(looked['each order is stored once']).toBeGreaterThan(20);
+    expect(looked['the stock is never negative']).toBeGreaterThan(10);
+    expect(looked['each order is shipped']).toBe(1);
+  });
+
+  test('with the check of fresh reads', async () => {
+    const { verdict, sentence } = await simulateRow({ ...QUIET, hasPrices: true });
+    expect(verdict, sentence).toBe('pass');
+  });
+
+  test('on real nodes, while its database is killed', async () => {
+    const row = { source, world: 'process', timeLimitMs: 3000, argv: under('db-kill') };
+    const { verdict, sentence } = await runRow(row, scratchFolder());
+    expect(verdict, sentence).toBe('pass');
+  });
+});
+
+describe('a broken application gets a violation', () => {
+  test.each([
+    ['checks, then inserts', {}, /^Duplicate: order \d+ .* took effect more than once/],
+    ['oversells', {}, /^Invariant broken: the stock is never negative.*units=-\d/s],
+    ['skips a job', {}, /^Invariant broken: each order is shipped.*id=7.*order 7 by client/s],
+    ['caches on each node', { hasPrices: true }, /^Stale read: getPrice of tea/],
+  ])('%s', async (bug, more, expected) => {
+    expect(textOf(await simulateRow({ ...QUIET, concurrency: 5, bug, ...more }))).toMatch(expected);
+  });
+
+  test.each([
+    ['answers early', 'db-read-only', true, /^Acknowledged write lost/],
+    [
+      'blames the client',
+      'db-lose-reply',
+      false,
+      /^Wrong answer: order \d+ .* refused \(HTTP 400\)/,
+    ],
+  ])('%s', async (bug, fault, idempotent, expected) => {
+    const row = { ...lostReplies, bug, idempotent, argv: under(fault) };
+    expect((await runRow(row, scratchFolder())).sentence).toMatch(expected);
+  });
+
+  test('on real nodes', async () => {
+    const row = { ...QUIET, world: 'process', bug: 'oversells', timeLimitMs: 5000 };
+    const { sentence } = await runRow(row, scratchFolder());
+    expect(sentence).toMatch(/^Invariant broken: the stock is never negative/);
+  });
+});
+
+describe('a mistake in the test ends a default run before its first fault', () => {
+  const only = (invariant) => ({ invariants: { rule: invariant } });
+  test.each([
+    ['a path', { path: '/order' }, /order never succeeded.*HTTP 404 \(no such path\)/],
+    ['a password', { password: 'guess' }, /order never succeeded.*login failed: HTTP 401/],
+    ['a table', only({ alwaysEmpty: 'SELECT FROM order_' }), /"rule" fails: ERROR 42P01/],
+    ['a query that writes', only({ alwaysEmpty: 'DELETE FROM orders RETURNING id' }), /25006/],
+    ['a query with rows', only({ alwaysEmpty: 'TABLE stock' }), /1 row before the first/],
+    ['a database', only({ alwaysEmpty: 'TABLE prices', database: 'pg' }), /`database` to db/],
+  ])('%s', async (_, mistake, expected) => {
+    const { verdict, sentence, faults } = await simulateRow({ source, ...mistake });
+    expect([verdict, faults]).toEqual(['harness-error', []]);
+    expect(sentence).toMatch(expected);
+  });
+});
+
+test('a query whose values match no request is a mistake, and not a loss', async () => {
+  const invariants = { rule: { exactlyOnce: "SELECT 'order-' || id FROM orders" } };
+  const { verdict, sentence } = await simulateRow({ ...QUIET, invariants });
+  expect(verdict).toBe('harness-error');
+  expect(sentence).toContain('no first column is the value of an operation');
+});
