@@ -34,7 +34,7 @@ const BUILT_IN: readonly (readonly [Occasion, readonly string[]])[] = [
 ];
 
 /** These faults of a service, and those that make it refuse, run only in phases. Its other faults always run. */
-const OF_SERVICES_IN_PHASES = [...RARE_BREAKS, 'sigterm', 'pause'];
+const OF_SERVICES_IN_PHASES = [...RARE_BREAKS, 'sigterm', 'pause', 'stall'];
 
 /** The sizes of the clusters in which a fault does most, where that is not three nodes. Of four, neither half is a quorum. */
 export const BEST_NODES: Readonly<Record<string, number>> = {
@@ -81,16 +81,34 @@ export interface Phase {
   /** Present if it is one fault of this length, in a run of the default length. */
   readonly longMs?: number;
   readonly isOutage?: true;
+  /** Its fault can leave a node stuck, which ends the run. So only the outage comes after it. */
+  readonly isLasting?: true;
   /** The node that its fault takes, in place of a drawn one. */
   readonly pick?: 'primary' | 'follower';
   /** Its fault gets no share of the time limit, because it is usually left out. Otherwise the run waits for it. */
   readonly isExtra?: true;
+  /** Present if each choice runs so often, one fault after the other. Their time comes on top of the time limit. */
+  readonly series?: Series;
+}
+
+export interface Series {
+  readonly turns: number;
+  readonly holdMs: readonly [least: number, most: number];
+  /** Each fault waits for a rare write of a node to a service, and takes that node. */
+  readonly followsWrite?: true;
 }
 
 /** It outlasts the usual failure detectors, of up to 20 s, and an election. */
 const PARTITION_MS = 24_000;
 /** It outlasts the usual timeouts of a call, of up to 5 s, and the next request. */
 const LATE_MS = 6500;
+const LATE_REPLIES: Series = { turns: 1, holdMs: [LATE_MS, LATE_MS] };
+/** A client has to reconnect in this time. */
+const FAILOVERS: Series = { turns: 1, holdMs: [2000, 3000] };
+/** A consumer has to poll in this time. The stalled transaction may also be its own, so there are several. */
+const STALLS: Series = { turns: 5, holdMs: [300, 1600] };
+/** The next rare write may follow at once, and is missed while a node is down. */
+const KILLS_AFTER_WRITES: Series = { turns: 10, holdMs: [50, 150], followsWrite: true };
 
 export interface Shape {
   /** False if the nodes have no ports. */
@@ -105,12 +123,18 @@ export function phasesFor(
   prng: Prng,
   { mayTalk, hasFollowers }: Shape,
 ): readonly Phase[] {
-  const ofServices = groupsOf(kinds.filter((kind) => kind.service && hasOwnPhase(kind)));
+  const ofServices = groupsOf(kinds.filter((kind) => kind.service && hasOwnPhase(kind))).map(
+    (group) => prng.shuffle(group),
+  );
+  const named = (name: string): Choice[] =>
+    ofServices.filter(([kind]) => ownNameOf(kind as FaultKind) === name);
+  const [failovers, stalls] = [named('failover'), named('stall')];
+  const others = ofServices.filter((one) => !failovers.includes(one) && !stalls.includes(one));
   const ofNodes = kinds.filter((kind) => !kind.service && hasOwnPhase(kind)).map((kind) => [kind]);
   const where = (choices: readonly Choice[], test: (kind: FaultKind) => unknown): Choice[] =>
     prng.shuffle(choices.filter(([kind]) => test(kind as FaultKind)));
   const inManner = (wanted: Manner | undefined): Choice[] =>
-    where(ofServices, (kind) => mannerOf(kind) === wanted);
+    where(others, (kind) => mannerOf(kind) === wanted);
   const silences = inManner('silences');
   const pauses = where(ofNodes, (kind) => hasTag(kind, 'pause'));
   const kills = where(ofNodes, (kind) => hasTag(kind, 'stops'));
@@ -120,9 +144,21 @@ export function phasesFor(
   const share = ofServices.length > 0 ? 1 : 4;
   const short = (choices: readonly Choice[], weight: number, title = titleOf(choices)): Phase => ({
     title,
-    choices,
+    choices: choices.flatMap(forEachService),
     weight,
     load: prng.pick(['steady', 'bursts'] as const),
+  });
+  const inSeries = (
+    title: string,
+    choices: readonly Choice[],
+    series: Series,
+    load: Phase['load'],
+  ): Phase => ({
+    title,
+    choices,
+    series,
+    weight: 0,
+    load,
   });
   const long = (title: string, choices: readonly Choice[], longMs: number): Phase => ({
     title,
@@ -142,8 +178,22 @@ export function phasesFor(
   const outageMs = Math.min(prng.int(16_000, mostMs), prng.int(16_000, mostMs));
   const outage = outageOf(ofServices, cuts.length > 0 && kills.length > 0 ? kills : ofNodes, prng);
   const longSilences = silences.filter(([kind]) => hasTag(kind, 'slow-steps')).slice(0, 1);
+  // A long fault takes the first service of its choice.
+  const shortSilences = silences.flatMap((one) =>
+    longSilences.includes(one) ? alone(one).slice(1) : [one],
+  );
+  const delays = inManner('delays');
+  // Only the writes to a database are known, and only a database refuses.
+  const hasDatabase = kinds.some((kind) => hasTag(kind, 'refuses'));
+  const plainKills = ofNodes.filter(([kind]) => hasDatabase && kind?.name === 'kill');
   const phases: Phase[] = [
     { ...long('a long outage', [outage], outageMs), isOutage: true },
+    inSeries('kills after a rare write', plainKills, KILLS_AFTER_WRITES, 'light'),
+    inSeries(titleOf(stalls), stalls.flatMap(alone), STALLS, 'steady'),
+    {
+      ...inSeries(titleOf(failovers), failovers.flatMap(alone), FAILOVERS, 'light'),
+      isLasting: true,
+    },
     ...inManner('breaks').map((choice) => short([choice], 4)),
     short(pauses, 5, 'pauses that outlast a lease'),
     // Leaders lose their leases in failovers. With services, no other fault lasts until a node that waits for the lead has lost its own.
@@ -158,10 +208,11 @@ export function phasesFor(
       pick: 'primary',
       ...(!isReplicated && { isExtra: true }),
     },
-    long('late replies', inManner('delays'), LATE_MS),
+    long('late replies', delays, LATE_MS),
+    inSeries('late replies', delays.flatMap(alone).slice(1), LATE_REPLIES, 'light'),
     ...inManner('refuses').map((choice) => short([choice], 2)),
     long(`a long ${titleOf(longSilences)}`, longSilences, 11_000),
-    short([...inManner(undefined), ...silences.filter((one) => !longSilences.includes(one))], 3),
+    short([...inManner(undefined), ...shortSilences], 3),
     ...inPairs(ofFamily('connection'), isReplicated).map((pair) => short(pair, share > 1 ? 3 : 2)),
     ...(isReplicated
       ? [
@@ -191,8 +242,15 @@ export function groupsOf(kinds: readonly FaultKind[]): readonly Choice[] {
   return [...groups.values()];
 }
 
+/** Gives each service its own turn. The others stand in for it if it has no traffic. */
+const forEachService = (choice: Choice): readonly Choice[] =>
+  choice.map((_, index) => [...choice.slice(index), ...choice.slice(0, index)]);
+
+/** Gives each service its own turn, which is left out if it has no traffic. */
+const alone = (choice: Choice): readonly Choice[] => choice.map((kind) => [kind]);
+
 const titleOf = (choices: readonly Choice[]): string =>
-  choices.map((kinds) => kinds.map(({ name }) => name).join(' or ')).join(', ');
+  choices.map((kinds) => kinds.map(({ name }) => name).join(', ')).join(', ');
 
 function inPairs(choices: readonly Choice[], isSplit: boolean): (readonly Choice[])[] {
   if (!isSplit) return [choices];

@@ -13,7 +13,7 @@ import {
   type Manner,
   mannerOf,
 } from '../interfaces/fault-kind.ts';
-import { ACKNOWLEDGED, type PlanFault, type PlanPhase } from '../plan/plan.ts';
+import { ACKNOWLEDGED, type PlanFault, type PlanPhase, SERVICE_WRITE } from '../plan/plan.ts';
 import {
   type Choice,
   groupsOf,
@@ -21,6 +21,7 @@ import {
   occasionOf,
   type Phase,
   phasesFor,
+  type Series,
   type Shape,
 } from './phase-table.ts';
 
@@ -34,6 +35,8 @@ const MIN_HOLD_MS = 50;
 /** The clients are silent for so long before an outage, so that their connections are idle. */
 const IDLE_MS = 1500;
 const LEAD_MS = 100;
+/** It only keeps the turns of a series in their order. */
+const SERIES_STEP_MS = 5;
 /** About so long a process needs to end and to serve again. */
 const RESTART_MS = 800;
 const ACKNOWLEDGED_WITHIN_MS = 1000;
@@ -43,6 +46,10 @@ const CHANGES = [1, 1, 1, 2, 2, 3, 3, 4, 5];
 const MESSAGES = [1, 2, 1, 3, 1, 4];
 /** The share of the time limit that a run may wait, beside it, for leases to expire. */
 const TAKEOVER_SHARE = 0.4;
+/** The same for rare writes. */
+const RARE_WRITE_SHARE = 0.15;
+/** A shorter round has no series, because their time comes on top of it. */
+const SERIES_FROM_MS = 30_000;
 
 export interface PhaseOptions extends Shape {
   readonly kinds: readonly FaultKind[];
@@ -74,6 +81,14 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a +
 const endOf = ({ at = 0, heal }: PlanFault): number => at + (heal === 'final' ? 0 : heal.after);
 const isOfService = ({ choices }: Phase): boolean => choices[0]?.[0]?.service !== undefined;
 
+/** The kills after rare writes follow the other faults of nodes, which have shown what a restart or a takeover writes. */
+function rankOf(phase: Phase): number {
+  if (phase.isOutage) return 4;
+  if (phase.isLasting) return 3;
+  if (isOfService(phase)) return 2;
+  return phase.series?.followsWrite ? 1 : 0;
+}
+
 /** A short run has shorter long faults. */
 const scaled = (longMs: number, roundMs: number): number =>
   Math.max(MIN_LONG_MS, Math.floor(longMs * Math.min(1, roundMs / PHASES_MS)));
@@ -88,10 +103,11 @@ function lengthsOf(
   const lengths = new Map<Phase, number>();
   let spareMs = leftMs;
   for (const phase of phases) {
-    const { longMs, isOutage, isExtra } = phase;
+    const { longMs, isOutage, isExtra, series } = phase;
+    if (series !== undefined && roundMs < SERIES_FROM_MS) continue;
     const aroundMs = 2 * LEAD_MS + (isOutage ? IDLE_MS : 0);
     const leastMs = longMs === undefined ? MIN_PHASE_MS : scaled(longMs, roundMs) + aroundMs;
-    const costMs = isExtra ? aroundMs : leastMs;
+    const costMs = isExtra || series ? aroundMs : leastMs;
     if (costMs > spareMs) continue;
     lengths.set(phase, costMs);
     spareMs -= costMs;
@@ -129,11 +145,11 @@ class PhaseWriter {
     // Each kind has to fit into the first phase once, so that may have become longer.
     const lengths = lengthsOf([...expected.keys()], untilMs - this.#atMs, roundMs, 0);
     for (const phase of all) if (!lengths.has(phase)) this.omitted.add(phase.title);
-    const rank = (phase: Phase): number => (phase.isOutage ? 2 : Number(isOfService(phase)));
     for (const [phase, lengthMs] of this.#prng
       .shuffle([...lengths])
-      .sort(([a], [b]) => rank(a) - rank(b))) {
-      if (phase.longMs === undefined) this.#addShort(phase, lengthMs);
+      .sort(([a], [b]) => rankOf(a) - rankOf(b))) {
+      if (phase.series !== undefined) this.#addSeries(phase, phase.series);
+      else if (phase.longMs === undefined) this.#addShort(phase, lengthMs);
       else this.#addLong(phase, lengthMs);
       this.#atMs += lengthMs;
     }
@@ -164,9 +180,8 @@ class PhaseWriter {
   }
 
   /** Returns the kinds in the order in which they get their turn, if those before them find no traffic. */
-  #chainOf(choice: Choice): readonly FaultKind[] {
+  #chainOf(chain: Choice): readonly FaultKind[] {
     const { kinds, hasSpareServices } = this.#options;
-    const chain = this.#prng.shuffle(choice);
     const first = chain[0] as FaultKind;
     if (!hasCondition(first, 'traffic')) return chain;
     const drawn = (test: (kind: FaultKind) => unknown): FaultKind[] =>
@@ -192,8 +207,29 @@ class PhaseWriter {
       const leftMs = (lengthMs - offsetMs) / Math.max(1, choices.length - turn);
       const [holdMs, gapMs] = timesOf(first, leftMs, prng);
       const at = this.#atMs + Math.min(offsetMs, lengthMs - LEAD_MS);
-      this.#addChain(chain.map((kind) => this.#aimed(kind, this.#faultOf(kind, at, holdMs))));
+      // The run waits for a turn that does not fit into the phase. A service without traffic does not pass that time on.
+      const kinds = first.service !== undefined && offsetMs > lengthMs ? [first] : chain;
+      this.#addChain(kinds.map((kind) => this.#aimed(kind, this.#faultOf(kind, at, holdMs))));
       offsetMs += holdMs + gapMs;
+    }
+  }
+
+  /** The faults are all due at the start of the phase. Each waits for the one before it, and the next phase for the last. */
+  #addSeries({ choices, load }: Phase, { turns, holdMs, followsWrite }: Series): void {
+    const withinMs = Math.floor(RARE_WRITE_SHARE * this.#options.timeLimitMs);
+    this.phases.push({ at: this.#atMs, load });
+    for (let turn = 0; turn < turns; turn++) {
+      for (const kind of choices.flat()) {
+        const at = this.#atMs + LEAD_MS + turn * SERIES_STEP_MS;
+        this.faults.push({
+          ...this.#faultOf(kind, at, this.#prng.int(...holdMs)),
+          ...(hasTag(kind, 'delays') && { endsInCall: true }),
+          ...(followsWrite && {
+            when: { act: SERVICE_WRITE, nth: 1, withinMs },
+            target: { pick: 'reporter' },
+          }),
+        });
+      }
     }
   }
 

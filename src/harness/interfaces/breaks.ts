@@ -50,11 +50,20 @@ export const PIECE_MS = 2;
 
 const ENDING: readonly BreakOrder['how'][] = ['reset', 'lose-reply', 'close', 'truncate'];
 
+/** A write to a service. Writes of one `kind` differ only in their values. */
+export interface Write {
+  readonly text: string;
+  readonly kind: string;
+}
+
 /** The first write that a chunk acknowledges, or false if there is none. Undefined if the protocol is not known. */
-export type AcknowledgedWrite =
-  | { readonly text: string; readonly kind: string }
-  | false
-  | undefined;
+export type AcknowledgedWrite = Write | false | undefined;
+
+/**
+ * Sees each write just before its reply reaches the node. It returns true if the node is about to be killed. The service then gets
+ * a reset, and the node nothing more on that connection, so it cannot send its next request however long the kill takes.
+ */
+export type WriteWatch = (write: Write) => boolean;
 
 /** How a fault ends a connection. */
 export interface Severance {

@@ -39,6 +39,8 @@ export interface FaultRecord {
   readonly overlappedParts?: readonly string[];
   /** The node whose protocol step set it off. Absent if it struck by time. */
   readonly triggeredBy?: number;
+  /** The kind of the write to a service that has triggered it, after the name of the service. */
+  readonly afterWrite?: string;
   /** In a branch: that step, with the role of its node in the trunk. */
   readonly branch?: string;
   /** The node that took over while the fault was held for a failover. */

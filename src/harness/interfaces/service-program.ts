@@ -1,7 +1,7 @@
 /** A service that is one program with one port. Its faults act on this, whether it is real or simulated. */
 import type { Prng } from '../../base/prng.ts';
 import type { MessageText } from '../messages/message-trace.ts';
-import type { AcknowledgedWrite, Breaks } from './breaks.ts';
+import type { AcknowledgedWrite, Breaks, WriteWatch } from './breaks.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { Done } from './primitives.ts';
 
@@ -17,6 +17,8 @@ export interface ServiceLink {
   setDelay(delayMs: number): void;
   /** The returned function ends it. */
   breakConnections(breaks: Breaks): () => void;
+  /** Present where the protocol of the service can be read. */
+  watchWrites?(watch: WriteWatch): void;
   /** Measures the way there and back. The result is infinite after `silenceMs`. */
   roundTrip(silenceMs: number, done: (ms: number) => void): void;
 }
@@ -26,18 +28,23 @@ export type ServiceChange =
   /** With `graceMs` it gets SIGTERM first, and so much time to end. */
   | { readonly action: 'kill'; readonly graceMs?: number };
 
-export type Refusal = 'read-only' | 'cancel' | 'terminate' | 'full';
+export type Refusal = 'read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall';
 
-/** The commands of one fault that makes a living server answer with errors. They reject if the server does not accept them. */
+/** The commands of one fault that makes a living server answer with errors, or late. They reject if the server does not accept them. */
 export interface RefusalCommands {
   /** A fault without `heal` resolves with what it has struck, or with undefined if it has found nothing. */
   start(): Promise<string | undefined>;
+  /** The second step of a fault that needs a session or a commit of the nodes. It is repeated until it resolves with what it has caught. */
+  catch?(): Promise<string | undefined>;
   heal?(): Promise<unknown>;
   /** For a fault with `heal`. It tries what the fault forbids, and resolves with the server's error if there is one. */
   trial?(): Promise<string | undefined>;
 }
 
-export type Refusals = Readonly<Record<Refusal, (at: HostAndPort, prng: Prng) => RefusalCommands>>;
+export type CommandsAt = (at: HostAndPort, prng: Prng) => RefusalCommands;
+
+/** A server has only the faults for which it has commands. */
+export type Refusals = Readonly<Partial<Record<Refusal, CommandsAt>>>;
 
 /** What the faults of a service need. */
 export interface ServiceTarget {

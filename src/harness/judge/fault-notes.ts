@@ -3,16 +3,24 @@
 import { formatTime } from '../../checker/report.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { hasTag } from '../interfaces/fault-kind.ts';
 import { isInContainers } from '../interfaces/nodes.ts';
 import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
 import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
-import { injects, mustWrite } from '../nemesis/faults.ts';
+import { faultKindsOf, injects, mustWrite } from '../nemesis/faults.ts';
+import type { PlanFault } from '../plan/plan.ts';
 
 export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
   isMissed === true || whyUnmet !== undefined;
 
 const OMITTED_MAX = 6;
+/** Only the long faults of a default run last so long. */
+const LONG_MS = 10_000;
+const LONG_FAULTS = [
+  ['stops', 'a long outage'],
+  ['silences', 'a long silence'],
+] as const;
 
 /** With another verdict a missed goal names the faults that met nothing, or they do not matter. */
 export function faultNotes(evidence: Evidence, workload: Runnable): string[] {
@@ -27,8 +35,26 @@ export function faultNotes(evidence: Evidence, workload: Runnable): string[] {
           `a quick look, with no time for: ${omitted.slice(0, OMITTED_MAX).join(', ')}${more}. For those, use --time-limit 90s`,
         ]),
     ...leftOut(evidence, mustWrite(plan, workload.system)),
+    ...(plan.phases === undefined ? [] : withoutLongFaults(evidence, workload)),
     ...(plan.phases === undefined ? [] : neverTried(evidence, workload)),
   ];
+}
+
+/** Each service gets each kind of fault, but a round has time for only one long outage and one long silence. */
+function withoutLongFaults({ plan, faults = [] }: Evidence, { system }: Runnable): string[] {
+  const kinds = faultKindsOf(system);
+  const counted = new Set(faults.filter(hasCounted).map(({ id }) => id));
+  const ran = plan.faults.filter(({ id }) => counted.has(id));
+  const servicesIn = (some: readonly PlanFault[]): Set<string> =>
+    new Set(some.flatMap(({ kind }) => kinds.get(kind)?.service ?? []));
+  const long = ran.filter(({ heal }) => heal !== 'final' && heal.after >= LONG_MS);
+  const gaps = LONG_FAULTS.flatMap(([manner, title]) => {
+    const reached = servicesIn(long.filter(({ kind }) => hasTag(kinds.get(kind), manner)));
+    const others = [...servicesIn(ran)].filter((service) => !reached.has(service)).sort();
+    return reached.size === 0 || others.length === 0 ? [] : `${title} of ${others.join(' or ')}`;
+  });
+  if (gaps.length === 0) return [];
+  return [`no time for ${gaps.join(', or for ')}. Other seeds choose other services: use --runs`];
 }
 
 /** The faults that a default run has only with a further member of the system or the workload. */

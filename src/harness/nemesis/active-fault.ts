@@ -205,6 +205,8 @@ export class ActiveFault implements BegunFault {
         ? injections.some((one) => failedStarts.hasEndedSince(one, this.record.requested))
         : injections.length > 0 && injections.every((one) => failedStarts.hasEnded(one));
     const shown = expectations.map((one) => describe(one, word)).concat(steps?.evidence ?? []);
+    const { afterWrite } = this.record;
+    if (afterWrite !== undefined) shown.push(`just after its write to ${afterWrite}`);
     if (hadExited) this.#miss(`its ${word} had already exited during its start`);
     else if (failures.length > 0 && injections.some((one) => rowOf(one).mayMiss))
       this.#miss(failures.join('; '));

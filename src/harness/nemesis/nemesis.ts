@@ -18,7 +18,13 @@ import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
 import { isReading, type Workload } from '../interfaces/workload.ts';
 import type { Injection, ServerExit, World } from '../interfaces/world.ts';
-import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanPhase } from '../plan/plan.ts';
+import {
+  ACKNOWLEDGED,
+  type Plan,
+  type PlanFault,
+  type PlanPhase,
+  SERVICE_WRITE,
+} from '../plan/plan.ts';
 import { collectExits } from '../world/shared/listeners.ts';
 import { ActiveFault } from './active-fault.ts';
 import { BoundFaults } from './bound-faults.ts';
@@ -37,6 +43,7 @@ import { MIN_SERVING_LIMIT_MS } from './long-faults.ts';
 import type { NemesisContext } from './nemesis-context.ts';
 import { OldConnections } from './old-connections.ts';
 import { PlanClock } from './plan-clock.ts';
+import { RareWrites } from './rare-writes.ts';
 import { type ProgressWatch, Reactions } from './reactions.ts';
 import { scriptOrder } from './script-order.ts';
 import { isSubstitute, Substitutes } from './substitutes.ts';
@@ -83,6 +90,7 @@ export class Nemesis {
   readonly #kinds: FaultKinds;
   readonly #exits: readonly ServerExit[];
   readonly #triggers: Triggers;
+  readonly #rareWrites: RareWrites;
   readonly #substitutes: Substitutes;
   /** Fires when the workload is over. No fault of the plan begins afterwards. */
   readonly #over = new Signal();
@@ -132,6 +140,7 @@ export class Nemesis {
     this.#options = options;
     this.#kinds = kinds;
     this.#triggers = new Triggers(world);
+    this.#rareWrites = new RareWrites(world, clock, () => this.#isClosed);
     this.#substitutes = new Substitutes({ plan, world, recorder, kinds, clock });
     this.#unstartedCount = plan.faults.filter((fault) => !isSubstitute(fault, plan)).length;
     this.#context = {
@@ -175,6 +184,8 @@ export class Nemesis {
     spawn(this.#awaitFirstWrites(timed));
     spawn(this.#playScript());
     this.#substitutes.beginWorkload();
+    if (timed.some(({ when }) => when?.act === SERVICE_WRITE))
+      this.#rareWrites.watch(this.#kinds, this.#context.exposed);
     for (const phase of plan.phases?.slice(1) ?? []) spawn(this.#enterPhase(phase, betweenPhases));
     for (const fault of timed) if (!isSubstitute(fault, plan)) spawn(this.#schedule(fault));
   }
@@ -266,10 +277,13 @@ export class Nemesis {
     return this.#unstartedCount > 0 || this.#faults.some(isRecent);
   }
 
-  /** A fault that is scripted, begins a branch or is held for a failover has not ended yet. The workload waits for it. */
+  /** A fault that is scripted, begins a branch, follows a write or is held for a failover has not ended yet. The workload waits for it. */
   get hasUnfinished(): boolean {
-    const isAwaited = ({ failover, branch, isScripted, heal }: PlanFault): boolean =>
-      failover !== undefined || branch !== undefined || (isScripted === true && heal !== 'final');
+    const isAwaited = ({ failover, branch, isScripted, heal, when }: PlanFault): boolean =>
+      when?.act === SERVICE_WRITE ||
+      failover !== undefined ||
+      branch !== undefined ||
+      (isScripted === true && heal !== 'final');
     const willRun = (fault: PlanFault): boolean =>
       !this.#leftOut.has(fault) && (fault.insteadOf === undefined || this.#due.has(fault));
     return this.#options.plan.faults.some(
@@ -344,8 +358,21 @@ export class Nemesis {
     }
     yield* this.#awaitServiceFor(fault);
     const isBlocked = (): boolean => this.#mustWait(fault);
+    if (fault.when?.act === SERVICE_WRITE) return yield* this.#beginAfterWrite(fault, fault.when);
     const reporter = fault.when && (yield* this.#triggers.wait(fault.when, rank, isBlocked));
     yield* this.#begin(fault, reporter);
+  }
+
+  *#beginAfterWrite(fault: PlanFault, when: NonNullable<PlanFault['when']>): Task {
+    const isBlocked = (): boolean => this.#mustWait(fault) || this.#leftOut.has(fault);
+    const write = yield* this.#rareWrites.wait(when, isBlocked);
+    if (write === undefined) {
+      this.#leftOut.add(fault);
+      this.#unstartedCount--;
+      return;
+    }
+    const active = yield* this.#begin(fault, write.node);
+    if (active !== undefined) active.record.afterWrite = write.kind;
   }
 
   /** Each action of a script waits until the one before it is verified. */

@@ -1,19 +1,20 @@
-/** The steps of a fault that makes a living server answer with errors. The service brings the commands. */
+/** The steps of a fault that makes a living server answer with errors, or late. The service brings the commands. */
 import type { Prng } from '../../base/prng.ts';
 import { sleep, type Task, until } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { FaultSteps } from '../interfaces/fault-kind.ts';
 import type {
+  CommandsAt,
   HostAndPort,
-  Refusal,
   RefusalCommands,
-  Refusals,
   ServiceTarget,
 } from '../interfaces/service-program.ts';
 import type { World } from '../interfaces/world.ts';
 
 /** How long a fault that acts only once waits for a running statement or a session. */
 const SEARCH_MS = 500;
+/** How long a fault waits for a session or a commit to catch. */
+const CATCH_MS = 3000;
 const RETRY_MS = 50;
 
 interface Scene {
@@ -28,7 +29,7 @@ const isOwnMistake = (error: unknown): boolean =>
 
 export function refusalSteps(
   { name, service, world, prng }: Scene,
-  commandsAt: Refusals[Refusal],
+  commandsAt: CommandsAt,
 ): FaultSteps {
   let commands: RefusalCommands | undefined;
   let isOpen = false;
@@ -54,12 +55,26 @@ export function refusalSteps(
     }
     steps.isMissed = true;
   }
+  function* awaitCatch(): Task {
+    const deadlineNs = world.nowNs() + CATCH_MS * 1e6;
+    while (world.nowNs() < deadlineNs) {
+      const caught = yield* operate(async (own) => await own.catch?.());
+      if (caught !== undefined) {
+        steps.evidence = `${name} ${caught}`;
+        return;
+      }
+      yield* sleep(world, RETRY_MS);
+    }
+    steps.isMissed = true;
+    steps.evidence = `${name} had no session or commit that the fault could affect`;
+  }
   const steps: FaultSteps = {
     evidence: `${name} had no waiting statement or session to end`,
     *start() {
       isOpen = true;
       try {
         yield* strike();
+        if (commands?.catch !== undefined) yield* awaitCatch();
       } catch (error) {
         if (isOwnMistake(error)) throw error;
         // The settings of a test may forbid these commands.
@@ -79,7 +94,8 @@ export function refusalSteps(
     *verify() {
       if ((steps.isMissed === true && isOpen) || commands?.trial === undefined) return isOpen;
       const refusal = yield* operate(async (own) => await own.trial?.());
-      if (refusal !== undefined) steps.evidence = `${name} answers: ${refusal}`;
+      if (refusal !== undefined && commands.catch === undefined)
+        steps.evidence = `${name} answers: ${refusal}`;
       return refusal !== undefined;
     },
   };

@@ -11,6 +11,7 @@ import {
 } from '../interfaces/fault-kind.ts';
 import { gapIn } from '../interfaces/primitives.ts';
 import type {
+  CommandsAt,
   Refusal,
   Refusals,
   ServiceChange,
@@ -34,6 +35,8 @@ interface Scene extends FaultContext {
 interface Row extends Pick<FaultKind, 'title' | 'draw' | 'tags' | 'params'> {
   readonly needs?: FaultKind['needs'];
   readonly isOfServer?: true;
+  /** Present if it needs commands of the server. */
+  readonly refusal?: Refusal;
   steps(scene: Scene): FaultSteps;
 }
 
@@ -70,13 +73,14 @@ function refusing(refusal: Refusal, title: string): Row {
   return {
     ...ofServer,
     title,
+    refusal,
     tags: ['refuses', 'slow-steps'],
     steps: (scene) =>
       whenUsed(
         scene,
         scene.nodes,
         true,
-        refusalSteps(scene, (scene.refusals as Refusals)[refusal]),
+        refusalSteps(scene, scene.refusals?.[refusal] as CommandsAt),
       ),
   };
 }
@@ -132,10 +136,18 @@ const rows = {
   },
   'late-reply': breaking('late-reply'),
   blackhole: breaking('blackhole'),
-  'read-only': refusing('read-only', 'the service refuses writes, as after a failover'),
+  'read-only': refusing('read-only', 'the service refuses writes for a while'),
   cancel: refusing('cancel', 'the service cancels the statements that wait'),
   terminate: refusing('terminate', 'the service ends all sessions'),
   full: refusing('full', 'the service has no connection or no memory left'),
+  failover: refusing(
+    'failover',
+    'the sessions end, and those that replace them reach a server that is no longer the primary',
+  ),
+  stall: {
+    ...refusing('stall', 'a transaction stalls in its commit, while later ones overtake it'),
+    tags: ['slow-steps'],
+  },
 } as const satisfies Record<ServiceFault, Row>;
 
 /** A fault of a service, without the name of the service in front. */
@@ -154,14 +166,12 @@ export type ServiceFault =
   | 'pause'
   | 'late-reply'
   | 'blackhole'
-  | ('read-only' | 'cancel' | 'terminate' | 'full');
+  | ('read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall');
 /** These need commands of the server. */
-export const REFUSALS = (Object.keys(rows) as ServiceFault[]).filter((fault) =>
-  (rows[fault] as Row).tags?.includes('refuses'),
-);
+export const REFUSALS = Object.values<Row>(rows).flatMap(({ refusal }) => refusal ?? []);
 /** The faults that any program can have. */
 export const SERVICE_FAULTS = (Object.keys(rows) as ServiceFault[]).filter(
-  (fault) => !REFUSALS.includes(fault),
+  (fault) => (rows[fault] as Row).refusal === undefined,
 );
 
 /** The parameter of a cluster for which this service gets a mounted disk. */
@@ -169,7 +179,7 @@ export const diskSetting = (name: string): string => `${name}LosesPower`;
 
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
 export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
-  const { steps, isOfServer, needs = [], ...row }: Row = rows[fault];
+  const { steps, isOfServer, refusal: _, needs = [], ...row }: Row = rows[fault];
   const serviceIn = (world: World): ServiceTarget =>
     world.services?.get(name) as unknown as ServiceTarget;
   function* whyNoTraffic(world: World): Task<string | undefined> {

@@ -90,6 +90,8 @@ export interface PlanFault {
     readonly withinMs?: number;
     /** It begins so long after the event. Default: 0. */
     readonly afterMs?: number;
+    /** For `SERVICE_WRITE`: the kind of write that it waits for, after the name of the service. Default: a rare kind. */
+    readonly write?: string;
   };
   /**
    * If the other nodes get no write through when its time is over, its victim may hold a lease. It is then held until they do. All
@@ -115,6 +117,11 @@ export interface PlanFault {
 
 /** The `act` of a trigger that waits until a client's write has succeeded on a node. */
 export const ACKNOWLEDGED = 'acknowledged';
+/**
+ * The `act` of a trigger that waits until a service has carried out a node's write. Its fault is left out if none comes in time. All
+ * such triggers of a plan share their `withinMs`.
+ */
+export const SERVICE_WRITE = 'service-write';
 
 const loads = ['steady', 'bursts', 'light'] as const;
 
@@ -344,6 +351,7 @@ const planSchema = object<Plan>({
         nth: count,
         withinMs: millis.optional(),
         afterMs: millis.optional(),
+        write: z.string().optional(),
       }).optional(),
       takeoverMs: millis.optional(),
       endsInCall: z.boolean().optional(),

@@ -5,7 +5,7 @@
 
 import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
-import type { RunResult } from '../interfaces/result.ts';
+import type { FaultRecord, RunResult } from '../interfaces/result.ts';
 import { sceneOf } from '../judge/scene.ts';
 import type { Plan, PlanClient, PlanFault, PlanPhase } from '../plan/plan.ts';
 
@@ -43,7 +43,9 @@ export function* narrow(smallest: Smallest): Candidates {
   const [likeliest = [], ...others] = suspectedGroups(smallest);
   const tryEach = (lists: readonly Faults[]): Plan[] => {
     const distinct = new Map(lists.map((list) => [list.map(({ id }) => id).join(), list]));
-    return Array.from(distinct.values(), (list) => withFaults(smallest.plan, list));
+    const pinned = (fault: PlanFault): PlanFault =>
+      afterSameWrite(fault, smallest.run.result.faults);
+    return Array.from(distinct.values(), (list) => withFaults(smallest.plan, list.map(pinned)));
   };
   const first = tryEach([[], suspects(smallest), kindsOf(smallest, likeliest)[0] ?? [], likeliest]);
   // On real nodes the likeliest ones deserve a second try, before a longer run gets its first.
@@ -57,6 +59,13 @@ export function* narrow(smallest: Smallest): Candidates {
   const { faults } = smallest.plan;
   if (faults.some((fault) => holdOf(fault) > LONG_MS))
     yield SCALES.map((scale) => withFaults(smallest.plan, faults, scale));
+}
+
+/** Which write is rare depends on the whole run. So in a smaller plan, a fault waits for the kind of write that it has followed. */
+export function afterSameWrite(fault: PlanFault, records: readonly FaultRecord[]): PlanFault {
+  const write = records.find(({ id }) => id === fault.id)?.afterWrite;
+  if (fault.when === undefined || write === undefined) return fault;
+  return { ...fault, when: { ...fault.when, write } };
 }
 
 const holdOf = ({ heal }: PlanFault): number => (heal === 'final' ? 0 : heal.after);

@@ -25,7 +25,13 @@ import {
   type PlanFault,
   type PlanOperation,
 } from '../plan/plan.ts';
-import { type Candidates, type FailedRun, narrow, type Smallest } from './narrow.ts';
+import {
+  afterSameWrite,
+  type Candidates,
+  type FailedRun,
+  narrow,
+  type Smallest,
+} from './narrow.ts';
 
 /** The part of a result that must stay the same, so that shrinking does not end at another bug. */
 export function signatureOf(result: RunResult): string {
@@ -218,6 +224,9 @@ function upToViolation(plan: Plan, { result, history }: FailedRun, marginMs: num
   return { ...unphased, clients, faults: timed, knobs: { ...plan.knobs, timeLimitMs } };
 }
 
+/** The write that a fault followed may come so much earlier in a smaller plan. */
+const WRITE_SLACK_MS = 50;
+
 /**
  * Replaces waits by the times that they took. Otherwise a fault that is left out would move all later ones away from their
  * operations. The last fault moves no other, so it may still wait for its failover.
@@ -240,6 +249,10 @@ function asTheyRan(
       ...fault
     } = planned;
     const { requested, applied = requested, healRequested = applied } = record;
+    if (record.afterWrite !== undefined) {
+      const at = Math.max(0, sinceStartMs(requested) - WRITE_SLACK_MS);
+      return afterSameWrite({ ...fault, at }, records);
+    }
     // A fault that waits for an acknowledgement gets the one that it got then, or the next.
     const isAimed = fault.when?.act === ACKNOWLEDGED;
     const at = Math.max(0, sinceStartMs(requested) - (isAimed ? 1 : 0));

@@ -106,6 +106,12 @@ interface Statement {
   readonly isRead: boolean;
 }
 
+/** A statement without its values. One that has changed no row is a kind of its own. */
+function kindOf(statement: string, tag: string): string {
+  const bare = statement.replace(/'[^']*'|\$?\d+/g, '?');
+  return tag.endsWith(' 0') ? `${bare} → no rows` : bare;
+}
+
 export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => {
   const rowsMax = mayStoreData() ? ROWS_MAX : 0;
   /** The harness's own session runs the schema, which may have the rows of a dump. */
@@ -162,6 +168,8 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
   function* replies(): Parser {
     let [tag, hasFailed, hasCommitted] = ['', false, false];
     const rows: string[] = [];
+    /** The first write of the open transaction. It tells one COMMIT from another. */
+    let firstWrite: string | undefined;
     while (isInStep) {
       const type = String.fromCharCode(...(yield { take: 1 }));
       isInStep &&= !asksEncryption || type === 'N';
@@ -180,13 +188,15 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
       } else if (type === 'Z') {
         holds(body.toString() === 'T' || advisoryLocks > 0);
         const write = unanswered.shift();
+        firstWrite ??= write;
         // A procedure can commit before it fails.
         const isUndone =
           tag === 'ROLLBACK' ||
           (hasFailed && !/\b(call|do)\b(?! (nothing|update))/i.test(write ?? ''));
         // A write in an open transaction counts only with its COMMIT.
         if (write !== undefined && (hasCommitted || (body.toString() === 'I' && !isUndone)))
-          acknowledged(write, `${write.replace(/'[^']*'|\d+/g, '')} ${tag.endsWith(' 0')}`);
+          acknowledged(write, kindOf(firstWrite ?? write, tag));
+        if (hasCommitted || body.toString() === 'I') firstWrite = undefined;
         [tag, hasFailed, hasCommitted] = ['', false, false];
       }
     }

@@ -1,7 +1,8 @@
-/** The commands that make a living PostgreSQL server answer with errors. */
+/** The commands that make a living PostgreSQL server answer with errors, or late. */
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type {
+  CommandsAt,
   HostAndPort,
   RefusalCommands,
   Refusals,
@@ -26,6 +27,15 @@ DO $$ DECLARE name regclass; BEGIN
   END LOOP;
 END $$; SELECT pg_sleep(0.2)`;
 
+const STALLED = `${OTHERS} AND wait_event = 'SyncRep'`;
+/** It returns soon after the first commit has stalled, so that few others stall with it. */
+const AWAIT_STALL = `SET statement_timeout = 0; DO $$ BEGIN
+  FOR attempt IN 1..50 LOOP
+    EXIT WHEN EXISTS (SELECT FROM ${STALLED});
+    PERFORM pg_sleep(0.005), pg_stat_clear_snapshot();
+  END LOOP;
+END $$; SELECT FROM ${STALLED}`;
+
 /** `database` returns the name of the one that the nodes use. */
 export function postgresRefusals(database: () => string): Refusals {
   async function inSession<T>(at: HostAndPort, use: (session: Session) => Promise<T>): Promise<T> {
@@ -47,7 +57,7 @@ export function postgresRefusals(database: () => string): Refusals {
       return session.rowCount;
     });
   const ending =
-    (select: string, verb: string, noun: string): Refusals['cancel'] =>
+    (select: string, verb: string, noun: string): CommandsAt =>
     (at, prng) => ({
       async start() {
         // In the first mode reads pass, so a transaction also stops at a later statement.
@@ -56,22 +66,62 @@ export function postgresRefusals(database: () => string): Refusals {
         return count === 0 ? undefined : `${verb} ${counted(count, noun)}`;
       },
     });
+  const alterSystem = async (
+    at: HostAndPort,
+    ...changes: readonly string[]
+  ): Promise<undefined> => {
+    await run(at, ...changes.map((change) => `ALTER SYSTEM ${change}`), 'SELECT pg_reload_conf()');
+  };
+  /** It affects only new sessions, for as long as they live. The commit is flushed, so that no power loss undoes a heal. */
+  const alterNewSessions = (at: HostAndPort, change: string): Promise<number> =>
+    run(
+      at,
+      `BEGIN READ WRITE; SET LOCAL synchronous_commit = local; ALTER ROLE ALL ${change}; COMMIT`,
+    );
+  const tryWrite = (at: HostAndPort): Promise<string | undefined> =>
+    inSession(at, async (session) => {
+      const error = await session.query('DELETE FROM pg_description WHERE false');
+      if (error !== undefined && errorField(error, 'C') !== READ_ONLY)
+        throw new Error(textOf(error));
+      return error && textOf(error);
+    });
   return {
-    'read-only': (at) => {
-      const alter = (change: string): Promise<undefined> =>
-        run(at, `ALTER SYSTEM ${change}`, 'SELECT pg_reload_conf()').then(() => undefined);
-      return {
-        start: () => alter('SET default_transaction_read_only = on'),
-        heal: () => alter('RESET default_transaction_read_only'),
-        trial: () =>
-          inSession(at, async (session) => {
-            const error = await session.query('DELETE FROM pg_description WHERE false');
-            if (error !== undefined && errorField(error, 'C') !== READ_ONLY)
-              throw new Error(textOf(error));
-            return error && textOf(error);
-          }),
-      };
-    },
+    'read-only': (at) => ({
+      start: () => alterSystem(at, 'SET default_transaction_read_only = on'),
+      heal: () => alterSystem(at, 'RESET default_transaction_read_only'),
+      trial: () => tryWrite(at),
+    }),
+    // A primary becomes a standby only by a restart. Clients that reconnect before its address has moved reach it again, and stay.
+    failover: (at) => ({
+      async start() {
+        await alterNewSessions(at, 'SET default_transaction_read_only = on');
+        return undefined;
+      },
+      async catch() {
+        const count = await run(at, `SELECT pg_terminate_backend(pid) FROM ${OTHERS}`);
+        if (count === 0) return undefined;
+        return `has ended ${counted(count, 'session')}, and those that begin now stay read-only for good`;
+      },
+      heal: () => alterNewSessions(at, 'RESET default_transaction_read_only'),
+      trial: () => tryWrite(at),
+    }),
+    // A commit that waits for a synchronous standby keeps its locks, and its rows stay invisible. No such standby exists.
+    stall: (at) => ({
+      start: () => alterSystem(at, `SET synchronous_standby_names = '${OWN_NAME}'`),
+      async catch() {
+        const count = await run(at, AWAIT_STALL);
+        if (count === 0) return undefined;
+        // Later commits do not wait, and the stalled ones go on waiting.
+        await alterSystem(at, 'SET synchronous_commit = local');
+        return `has stalled the commit of ${counted(count, 'transaction')}`;
+      },
+      heal: () => alterSystem(at, 'RESET synchronous_standby_names', 'RESET synchronous_commit'),
+      async trial() {
+        const isAwaited = `current_setting('synchronous_standby_names') = '${OWN_NAME}'`;
+        const count = await run(at, `SELECT WHERE ${isAwaited} OR EXISTS (SELECT FROM ${STALLED})`);
+        return count === 0 ? undefined : 'commits wait for a standby';
+      },
+    }),
     cancel: ending(
       `SELECT pg_cancel_backend(pid) FROM ${OTHERS} AND state = 'active'`,
       'has cancelled',

@@ -199,6 +199,7 @@ function linkThrough(
       for (const direction of DIRECTIONS) proxy.delay(direction, delayMs);
     },
     breakConnections: (breaks) => proxy.breakConnections(breaks),
+    watchWrites: (watch) => proxy.watchWrites(watch),
     roundTrip: (silenceMs, done) => void roundTripMs(at.host, at.port, silenceMs).then(done),
   };
 }

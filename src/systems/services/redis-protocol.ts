@@ -57,6 +57,17 @@ function* readValue(): Reading<{ readonly type: string; readonly text: string }>
   return { type: first, text: text.replace(/\s+/g, ' ').trim() };
 }
 
+/**
+ * A script has its own kind. Other commands have one for each name in front of their keys, such as `lock` in `lock:7`. A command that
+ * answers nil or 0 has often changed nothing, so its rare successes are a kind of their own.
+ */
+function kindOf(command: string, reply: string): string {
+  const [name = '', first = ''] = command.split(' ', 2);
+  const subject = SCRIPT.test(command) ? first : /^[a-z_]+(?![a-z_]|\d+[a-z])/i.exec(first)?.[0];
+  const outcome = reply === NIL || reply === '0' ? `→ ${reply}` : undefined;
+  return [name, subject, outcome].filter(Boolean).join(' ');
+}
+
 export const redisProtocol: Protocol = ({ message, acknowledged }) => {
   const unanswered: string[] = [];
   const showsValues = mayStoreData();
@@ -89,9 +100,7 @@ export const redisProtocol: Protocol = ({ message, acknowledged }) => {
       const isScript = SCRIPT.test(command);
       const hasFailed = type === '-' && (!isScript || text.startsWith('NOSCRIPT'));
       const isIdle = isQueueing || hasFailed || (text === NIL && NIL_IF_IDLE.test(command));
-      const kind = command.split(' ', isScript ? 2 : 1).join(' ');
-      if (!isIdle && !READS.test(command))
-        acknowledged(command, text === NIL ? `${kind} nil` : kind);
+      if (!isIdle && !READS.test(command)) acknowledged(command, kindOf(command, text));
     }
   }
   return [requests(), replies()];

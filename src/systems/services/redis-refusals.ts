@@ -8,6 +8,11 @@ import type { Login } from './description.ts';
 const SILENCE_MS = 60_000;
 /** The server treats it as a write, although it changes nothing. */
 const TRIAL = 'SETRANGE umpire:trial 0 ""';
+/** No server can listen at port 0, so the replica keeps its data. */
+const DEMOTE = 'REPLICAOF 127.0.0.1 0';
+/** A promoted replica has none of the scripts. */
+const PROMOTE = ['REPLICAOF NO ONE', 'SCRIPT FLUSH'];
+const END_SESSIONS = ['CLIENT KILL TYPE normal', 'CLIENT KILL TYPE pubsub'];
 
 const errorIn = (lines: readonly string[]): string | undefined =>
   lines.find((line) => line.startsWith('-'))?.slice(1);
@@ -41,10 +46,19 @@ export function redisRefusals(requirepass?: string | number): Refusals {
     return error?.startsWith(code) === true ? error : undefined;
   };
   return {
-    // No server can listen at port 0, so the replica keeps its data. A promoted replica has none of the scripts.
     'read-only': (at) => ({
-      start: () => run(at, 'REPLICAOF 127.0.0.1 0').then(() => undefined),
-      heal: () => run(at, 'REPLICAOF NO ONE', 'SCRIPT FLUSH'),
+      start: () => run(at, DEMOTE).then(() => undefined),
+      heal: () => run(at, ...PROMOTE),
+      trial: trialFor(at, 'READONLY'),
+    }),
+    // Sentinel closes the connections of a server whenever it changes its role, so none stays with a replica.
+    failover: (at) => ({
+      start: () => run(at, DEMOTE).then(() => undefined),
+      async catch() {
+        const count = sumOf(await run(at, ...END_SESSIONS));
+        return count === 0 ? undefined : `is a replica, and has ended ${counted(count, 'session')}`;
+      },
+      heal: () => run(at, ...PROMOTE, ...END_SESSIONS),
       trial: trialFor(at, 'READONLY'),
     }),
     cancel: (at) => ({
@@ -59,7 +73,7 @@ export function redisRefusals(requirepass?: string | number): Refusals {
     }),
     terminate: (at) => ({
       async start() {
-        const count = sumOf(await run(at, 'CLIENT KILL TYPE normal', 'CLIENT KILL TYPE pubsub'));
+        const count = sumOf(await run(at, ...END_SESSIONS));
         return count === 0 ? undefined : `has ended ${counted(count, 'session')}`;
       },
     }),

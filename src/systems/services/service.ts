@@ -98,7 +98,9 @@ export function describedService(
   description: Omit<ServiceDescription, 'image'>,
 ): UsedService<ServiceAccess, SimulatedServer> {
   const { port, program, urlOf, protocol, refusals } = description;
-  const faults = asked ?? (refusals ? DATABASE_FAULTS : SERVICE_FAULTS);
+  const possible = [...SERVICE_FAULTS, ...REFUSALS.filter((fault) => refusals?.[fault])];
+  const faults = asked ?? possible;
+  checkArgument('faults of this service', faults, someOf(possible));
   const stepped = description.stepped && {
     ...description,
     ...description.stepped,

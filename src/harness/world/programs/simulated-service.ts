@@ -180,6 +180,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
       },
       breakConnections: (breaks) =>
         network.breakConnections(node, (other) => other === service, breaks),
+      watchWrites: (watch) => network.watchWrites(node, service, watch),
       roundTrip(silenceMs, done): void {
         const [sentUs, limitUs] = [queue.nowUs, silenceMs * 500];
         network.ping(node, service, limitUs, (isThere) =>

@@ -11,7 +11,12 @@
  */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { type AcknowledgedWrite, type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
+import {
+  type AcknowledgedWrite,
+  type Breaks,
+  PIECE_MS,
+  type WriteWatch,
+} from '../../interfaces/breaks.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';
 
@@ -80,6 +85,7 @@ export class LinkProxy {
 
   #place: [host: string, port: number] = ['', 0];
   readonly #breaks = new Set<Breaks>();
+  #writeWatch: WriteWatch | undefined;
   readonly #follow: (() => Follower) | undefined;
   readonly #tap: (() => ConnectionTap) | undefined;
 
@@ -198,17 +204,22 @@ export class LinkProxy {
     };
   }
 
+  watchWrites(watch: WriteWatch): void {
+    this.#writeWatch = watch;
+  }
+
   /** Returns true if a fault has swallowed the chunk, or has ended the connection in its place. */
   #isTaken(link: Link, pipe: Pipe, chunk: Buffer, write: Passage['write']): boolean {
     const { text = '' } = write || {};
     const [isReply, nowMs] = [pipe.sink === link.dialler, performance.now()];
     if (link.isSilent) return true;
+    const isSwallowed = [...this.#breaks].some((breaks) => breaks.swallows(link, nowMs));
+    if (isSwallowed || (write && this.#writeWatch?.(write))) {
+      link.isSilent = true;
+      reset(link.target as Socket);
+      return true;
+    }
     for (const breaks of this.#breaks) {
-      if (breaks.swallows(link, nowMs)) {
-        link.isSilent = true;
-        reset(link.target as Socket);
-        return true;
-      }
       if (breaks.delaysReplies(link, isReply, nowMs)) link.lateBy = breaks;
       else if (link.lateBy === breaks) this.#deliverLate(link);
       if (breaks.silences(link)) {

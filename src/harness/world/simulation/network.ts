@@ -13,7 +13,12 @@
 
 import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
-import { type AcknowledgedWrite, type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
+import {
+  type AcknowledgedWrite,
+  type Breaks,
+  PIECE_MS,
+  type WriteWatch,
+} from '../../interfaces/breaks.ts';
 import type { Narration } from '../../messages/narrator.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -129,6 +134,8 @@ export class Network {
   /** The ends whose replies wait for a fault. */
   readonly #late = new Map<Socket, Breaks>();
   readonly #usedLinks = new Map<Machine, Set<Machine>>();
+  /** By the link on which the replies travel. */
+  readonly #writeWatches = new Map<string, WriteWatch>();
   #nextPort = 32768;
 
   constructor(options: NetworkOptions) {
@@ -187,9 +194,20 @@ export class Network {
     };
   }
 
+  watchWrites(node: Machine, service: Machine, watch: WriteWatch): void {
+    this.#writeWatches.set(linkName(service.name, node.name), watch);
+  }
+
   /** Called before data of this socket arrives. A fault may break the connection in its place. */
   offerToBreaks(sender: Socket, bytes: Uint8Array): void {
     const write = sender.writeIn?.(bytes);
+    if (
+      write &&
+      this.#writeWatches.get(linkName(sender.machine.name, sender.remote.name))?.(write)
+    ) {
+      sender.dialler.silence();
+      return;
+    }
     if (this.#breaking.size === 0) return;
     const { dialler } = sender;
     const [acceptor, isReply] = [dialler.peer as Socket, sender !== dialler];
