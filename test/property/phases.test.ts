@@ -100,6 +100,22 @@ test('the phases of services follow the last kill of a node', () =>
       expect(later).toEqual(expect.arrayContaining(['reset', 'truncate', 'close']));
   }));
 
+test('each of several services gets each kind of fault', () => {
+  const system = using({ db: postgres(), queue: redis(), cache: redis() });
+  const wanted = system.faults.map(({ name }) => name).filter((name) => !/blackhole/.test(name));
+  for (const seed of ['1', '2', '3']) {
+    const planned = planOf(system, seed).faults.filter(({ insteadOf }) => insteadOf === undefined);
+    expect(wanted.filter((name) => !planned.some(({ kind }) => kind === name))).toEqual([]);
+  }
+});
+
+test('only a system with a database has kills after rare writes, and a failover just before its outage', () => {
+  const hasRareKills = (system) =>
+    planOf(system, '1').faults.some(({ when }) => when?.act === 'service-write');
+  expect(systems.map(hasRareKills)).toEqual([false, true, true, false]);
+  expect(planOf(systems[1], '1').faults.at(-2).kind).toBe('db-failover');
+});
+
 test('a plan of any length can be stored, and has no id twice', () =>
   forAll((system, seed, timeLimitMs) => {
     const plan = planOf(system, seed, { timeLimitMs });

@@ -10,6 +10,7 @@ import { runUmpire } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
 import {
+  applicationRows,
   faultRows,
   hasDatabase,
   refusalRows,
@@ -77,6 +78,29 @@ test.for(refusalRows.map((row) => [row.title, row]))(
     expect(reasons.join('\n')).toContain(`use --without ${row.script[0].fault}`);
   },
 );
+
+describe.for(applicationRows.map((row) => [row.bug, row]))('a program that %s', ([, row]) => {
+  test('is found', async () => {
+    const { verdict, sentence } = await simulateRow(row);
+    expect(verdict, sentence).toBe('violation');
+    expect(sentence).toMatch(row.sentence);
+  });
+
+  test('passes when it is fixed', async () => {
+    const { verdict, sentence } = await simulateRow({ ...row, bug: undefined });
+    expect(verdict, sentence).toBe('pass');
+  });
+});
+
+test('a stall that finds no commit does not count', async () => {
+  const row = { system: 'postgres', script: [{ fault: 'db-stall' }], timeLimitMs: 2000 };
+  const { faults } = await simulateRow({
+    ...row,
+    bug: 'does not wait for its commits',
+    concurrency: 1,
+  });
+  expect(faults).toMatchObject([{ isMissed: true, healVerified: expect.any(Number) }]);
+});
 
 test('a cancel that finds no waiting statement does not count', async () => {
   const row = { system: 'redis', bug: 'has no worker', script: [{ fault: 'db-cancel' }] };

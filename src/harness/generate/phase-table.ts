@@ -106,7 +106,7 @@ const LATE_REPLIES: Series = { turns: 1, holdMs: [LATE_MS, LATE_MS] };
 /** A client has to reconnect in this time. */
 const FAILOVERS: Series = { turns: 1, holdMs: [2000, 3000] };
 /** A consumer has to poll in this time. The stalled transaction may also be its own, so there are several. */
-const STALLS: Series = { turns: 5, holdMs: [300, 1600] };
+const STALLS: Series = { turns: 4, holdMs: [300, 1400] };
 /** The next rare write may follow at once, and is missed while a node is down. */
 const KILLS_AFTER_WRITES: Series = { turns: 10, holdMs: [50, 150], followsWrite: true };
 

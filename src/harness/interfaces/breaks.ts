@@ -54,6 +54,8 @@ const ENDING: readonly BreakOrder['how'][] = ['reset', 'lose-reply', 'close', 't
 export interface Write {
   readonly text: string;
   readonly kind: string;
+  /** Its reply suggests that it has changed nothing, as that of an UPDATE without rows does. */
+  readonly isEmpty: boolean;
 }
 
 /** The first write that a chunk acknowledges, or false if there is none. Undefined if the protocol is not known. */

@@ -29,13 +29,14 @@ export function faultNotes(evidence: Evidence, workload: Runnable): string[] {
   const more = omitted.length > OMITTED_MAX ? ' and more' : '';
   return [
     ...(plan.file === undefined ? [] : metTraffic(faults)),
+    ...(plan.phases === undefined ? [] : withoutLongFaults(evidence, workload)),
     ...(omitted.length === 0
       ? []
       : [
           `a quick look, with no time for: ${omitted.slice(0, OMITTED_MAX).join(', ')}${more}. For those, use --time-limit 90s`,
         ]),
     ...leftOut(evidence, mustWrite(plan, workload.system)),
-    ...(plan.phases === undefined ? [] : withoutLongFaults(evidence, workload)),
+    ...(plan.phases === undefined ? [] : withoutOperations(faults, workload)),
     ...(plan.phases === undefined ? [] : neverTried(evidence, workload)),
   ];
 }
@@ -55,6 +56,20 @@ function withoutLongFaults({ plan, faults = [] }: Evidence, { system }: Runnable
   });
   if (gaps.length === 0) return [];
   return [`no time for ${gaps.join(', or for ')}. Other seeds choose other services: use --runs`];
+}
+
+/** The faults of services that worked each time, but were always over before the next operation. */
+function withoutOperations(faults: readonly FaultRecord[], { system }: Runnable): string[] {
+  const isIdle = (fault: FaultRecord): boolean => !hasCounted(fault) && !hasMetNothing(fault);
+  const names = [...faultKindsOf(system).values()]
+    .filter(({ service }) => service !== undefined)
+    .map(({ name }) => name)
+    .filter((name) => {
+      const own = faults.filter(({ kind }) => kind === name);
+      return own.length > 0 && own.every(isIdle);
+    });
+  if (names.length === 0) return [];
+  return [`${names.join(', ')} overlapped no operation. Lower \`pauseMs\`, or raise --concurrency`];
 }
 
 /** The faults that a default run has only with a further member of the system or the workload. */

@@ -65,11 +65,11 @@ export class RareWrites {
     for (const name of names) {
       const service = this.#world.services?.get(name) as Partial<ServiceTarget> | undefined;
       for (const node of nodes) {
-        service
-          ?.linkOf?.(node)
-          .watchWrites?.(({ kind }) =>
-            this.#takes({ node, kind: `${name}: ${kind.slice(0, KIND_CHARACTERS)}` }),
-          );
+        service?.linkOf?.(node).watchWrites?.(({ kind, isEmpty }) => {
+          // A kill after a write that has changed nothing is not worth a wait.
+          if (isEmpty) return false;
+          return this.#takes({ node, kind: `${name}: ${kind.slice(0, KIND_CHARACTERS)}` });
+        });
       }
     }
   }

@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { QueryResult } from '../../harness/interfaces/invariant.ts';
+import type { Write } from '../../harness/interfaces/breaks.ts';
 import type {
   HostAndPort,
   Orphan,
@@ -22,7 +23,7 @@ export interface Login extends HostAndPort {
 export interface Listener {
   message(text: string, fields?: object): void;
   /** The server has answered a request that is not certainly a read. Requests of one `kind` differ only in their values. */
-  acknowledged(write: string, kind: string): void;
+  acknowledged(write: string, kind: string, isEmpty: boolean): void;
   /** Whether the session keeps locks while it waits for its client. */
   holds(hasLocks: boolean): void;
 }
@@ -69,14 +70,21 @@ cp -R "$(dirname "$0")/data" "$copy/data"`;
 /** Follows one connection. */
 export function readerOf(protocol: Protocol | undefined): ReadChunk {
   const texts: MessageText[] = [];
-  const writes: { text: string; kind: string }[] = [];
+  const writes: Write[] = [];
   let holdsLocks = false;
   const parsers = protocol?.({
     holds(hasLocks): void {
       holdsLocks = hasLocks;
     },
     message: (text, fields) => texts.push(describeMessage(text, fields)),
-    acknowledged: (write, kind) => writes.push({ text: describeMessage(write).text, kind }),
+    acknowledged: (write, kind, isEmpty) => {
+      // A write that seldom changes something, such as the attempt to take a lock, then has a kind of its own.
+      writes.push({
+        text: describeMessage(write).text,
+        kind: isEmpty ? `${kind} (no change)` : kind,
+        isEmpty,
+      });
+    },
   }).map((parser) => new StreamParser(parser));
   return (bytes, isRequest) => {
     if (parsers === undefined) texts.push(describeMessage(narrateAny(bytes, isRequest).join()));

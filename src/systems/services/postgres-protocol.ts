@@ -21,6 +21,7 @@ const SIGN_OF_WRITE = /\b(insert|update|delete|merge|into|prepared)\b|;|--|\/\*/
 const CALLED = /(?<![\w$".\P{ASCII}])[\w$".\P{ASCII}]+(?=\s*\()/gu;
 const CALLS_NO_WRITE =
   /^(select|from|join|where|and|or|not|in|on|as|by|any|all|exists|values|over|filter|using|array|cast|coalesce|count|sum|min|max|avg|now|lower|upper|(array|jsonb?|string)_agg)$/i;
+const VALUES = /'[^']*'|\$?\d+/g;
 
 function isCertainlyRead(sql: string): boolean {
   const bare = sql
@@ -106,12 +107,6 @@ interface Statement {
   readonly isRead: boolean;
 }
 
-/** A statement without its values. One that has changed no row is a kind of its own. */
-function kindOf(statement: string, tag: string): string {
-  const bare = statement.replace(/'[^']*'|\$?\d+/g, '?');
-  return tag.endsWith(' 0') ? `${bare} → no rows` : bare;
-}
-
 export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => {
   const rowsMax = mayStoreData() ? ROWS_MAX : 0;
   /** The harness's own session runs the schema, which may have the rows of a dump. */
@@ -195,7 +190,7 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
           (hasFailed && !/\b(call|do)\b(?! (nothing|update))/i.test(write ?? ''));
         // A write in an open transaction counts only with its COMMIT.
         if (write !== undefined && (hasCommitted || (body.toString() === 'I' && !isUndone)))
-          acknowledged(write, kindOf(firstWrite ?? write, tag));
+          acknowledged(write, (firstWrite ?? write).replace(VALUES, '?'), tag.endsWith(' 0'));
         if (hasCommitted || body.toString() === 'I') firstWrite = undefined;
         [tag, hasFailed, hasCommitted] = ['', false, false];
       }

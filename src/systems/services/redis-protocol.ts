@@ -20,6 +20,8 @@ const NIL_IF_IDLE =
   /^(b?[lr]pop|b?rpoplpush|b?lmove|b?[lz]mpop|b?zpopm(in|ax)|xreadgroup|exec)( |$)/i;
 /** A script or a module can fail after it has written. */
 const SCRIPT = /^(eval\w*|fcall|\S+\.\S+)( |$)/i;
+/** Letters that digits and further letters follow belong to a generated id. */
+const KEY_WORD = /^[a-z_]+(?![a-z_]|\d+[a-z])/i;
 /** The number of values for each element of an aggregate. */
 const WIDTHS: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2, '|': 2 };
 
@@ -57,15 +59,11 @@ function* readValue(): Reading<{ readonly type: string; readonly text: string }>
   return { type: first, text: text.replace(/\s+/g, ' ').trim() };
 }
 
-/**
- * A script has its own kind. Other commands have one for each name in front of their keys, such as `lock` in `lock:7`. A command that
- * answers nil or 0 has often changed nothing, so its rare successes are a kind of their own.
- */
-function kindOf(command: string, reply: string): string {
+/** Each script is a kind of write. Another command has a kind for each word that begins its keys, such as `lock` in `lock:7`. */
+function kindOf(command: string): string {
   const [name = '', first = ''] = command.split(' ', 2);
-  const subject = SCRIPT.test(command) ? first : /^[a-z_]+(?![a-z_]|\d+[a-z])/i.exec(first)?.[0];
-  const outcome = reply === NIL || reply === '0' ? `→ ${reply}` : undefined;
-  return [name, subject, outcome].filter(Boolean).join(' ');
+  const subject = SCRIPT.test(command) ? first : KEY_WORD.exec(first)?.[0];
+  return subject === undefined ? name : `${name} ${subject}`;
 }
 
 export const redisProtocol: Protocol = ({ message, acknowledged }) => {
@@ -100,7 +98,8 @@ export const redisProtocol: Protocol = ({ message, acknowledged }) => {
       const isScript = SCRIPT.test(command);
       const hasFailed = type === '-' && (!isScript || text.startsWith('NOSCRIPT'));
       const isIdle = isQueueing || hasFailed || (text === NIL && NIL_IF_IDLE.test(command));
-      if (!isIdle && !READS.test(command)) acknowledged(command, kindOf(command, text));
+      if (!isIdle && !READS.test(command))
+        acknowledged(command, kindOf(command), text === NIL || text === '0');
     }
   }
   return [requests(), replies()];

@@ -1,4 +1,5 @@
 // Correct systems: a replicated register, a set behind a queue and a lock on a service, and a set in each database. rows.ts describes a row.
+import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { checkSetFull, mutexModel, registerModel } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
@@ -44,8 +45,8 @@ function onService(environment, { serviceStartMs = 0 }) {
   return defineSystem({ module: here('client.mjs'), uses: { db }, environment });
 }
 
-const inDatabase = (make) => (environment) => [
-  defineSystem({ module: here('database.mjs'), uses: { db: make() }, environment }),
+const inDatabase = (make, module = 'database.mjs') => (environment) => [
+  defineSystem({ module: here(module), uses: { db: make() }, environment }),
   { draw: (_, id) => ({ f: 'add', value: id }), final: [{ f: 'read' }], check: checkSetFull },
 ];
 
@@ -53,6 +54,17 @@ const systems = {
   register,
   postgres: inDatabase(() => postgres({ schema: 'CREATE TABLE numbers (n INT)' })),
   redis: inDatabase(redis),
+  cursor: inDatabase(() => postgres({ schema: 'CREATE TABLE events (id SERIAL PRIMARY KEY, n INT)' }), 'cursor.mjs'),
+  lease: (environment) => [
+    defineSystem({ module: here('lease.mjs'), uses: { db: redis() }, environment }),
+    {
+      pauseMs: 500,
+      catchUpMs: 15_000,
+      draw: () => ({ f: 'ping' }),
+      final: [{ f: 'swept' }],
+      check: (all) => assert(all.every(({ f, completion }) => f !== 'swept' || completion?.value !== 0), 'no node sweeps'),
+    },
+  ],
   set: (environment, row) => [
     onService(environment, row),
     { draw: (random, id) => (random.chance(row.isWriteOnly ? 0 : 200) ? { f: 'read' } : { f: 'add', value: id }), final: [{ f: 'read' }], check: checkSetFull },

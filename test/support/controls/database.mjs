@@ -1,4 +1,5 @@
 // A set in PostgreSQL or Redis. In Redis a worker moves each number from a queue. With the `bug` exits, an error reply ends it.
+// With the `bug` keeps a read-only session, only a broken connection leaves the pool.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const { bug } = JSON.parse(process.env.CONTROL);
@@ -9,9 +10,16 @@ function failed(error) {
 }
 
 async function inPostgres(connectionString) {
-  const pool = new (await import('pg')).default.Pool({ connectionString }).on('error', failed);
+  const options = bug === 'does not wait for its commits' ? '-c synchronous_commit=off' : undefined;
+  const pool = new (await import('pg')).default.Pool({ connectionString, options }).on('error', failed);
+  async function queryAndKeep(...query) {
+    const client = await pool.connect();
+    if (client.listenerCount('error') === 0) client.on('error', failed);
+    return await client.query(...query).finally(() => client.release());
+  }
+  const write = bug === 'keeps a read-only session' ? queryAndKeep : pool.query.bind(pool);
   return {
-    add: (n) => pool.query('INSERT INTO numbers VALUES ($1)', [n]),
+    add: (n) => write('INSERT INTO numbers VALUES ($1)', [n]),
     read: async () => (await pool.query('SELECT n FROM numbers')).rows.map(({ n }) => n),
   };
 }

@@ -12,7 +12,7 @@
  *   stallMs         the harness stands still once for so long
  *   hangingOpens    so many calls of `open` for node 2 never end
  *   callLimitMs     a node closes a connection whose call has had no answer for so long
- *   bug             see database.mjs
+ *   bug             see database.mjs, cursor.mjs and lease.mjs
  *   mayMiss         on real nodes the fault may end before it meets an operation, and the verdict has to say so
  */
 import { prngStream } from '../../../src/base/prng.ts';
@@ -101,6 +101,8 @@ function hasFault(world, system, { name, family }) {
   return world === 'namespace' || name !== 'lossy-links';
 }
 
+const databasesWith = (fault) => (fault === 'stall' ? ['postgres'] : ['postgres', 'redis']);
+
 /** A register that loses the disk of one node may forget a write. The nodes of the set keep nothing. */
 const faults = [
   ...[...faultKinds.values()]
@@ -110,7 +112,7 @@ const faults = [
     ['set', 'lock'].map((system) => [system, { name: `db-${name}` }]),
   ),
   ...REFUSALS.flatMap((name) =>
-    ['postgres', 'redis'].map((system) => [system, { name: `db-${name}` }]),
+    databasesWith(name).map((system) => [system, { name: `db-${name}` }]),
   ),
 ];
 
@@ -137,12 +139,39 @@ export const faultRows = WORLDS.flatMap((world) =>
 export const hasDatabase = ({ system }) => ['postgres', 'redis'].includes(system);
 
 /** A program that ends at an error reply. */
-export const refusalRows = REFUSALS.flatMap((name) =>
-  ['postgres', 'redis'].map((system) => ({
-    ...{ title: `${system}: db-${name}`, system, bug: 'exits', timeLimitMs: 2000 },
-    script: [{ fault: `db-${name}`, afterMs: 500, forMs: 500 }],
-  })),
-).filter(({ title }) => title !== 'redis: db-terminate');
+export const refusalRows = REFUSALS.filter((name) => name !== 'stall')
+  .flatMap((name) =>
+    ['postgres', 'redis'].map((system) => ({
+      ...{ title: `${system}: db-${name}`, system, bug: 'exits', timeLimitMs: 2000 },
+      script: [{ fault: `db-${name}`, afterMs: 500, forMs: 500 }],
+    })),
+  )
+  .filter(({ title }) => title !== 'redis: db-terminate');
+
+/** Each has a fault that only its kind of bug needs. Without its `bug` the program is correct. A row without a script is a default run. */
+export const applicationRows = [
+  {
+    system: 'postgres',
+    bug: 'keeps a read-only session',
+    script: [{ fault: 'db-failover', afterMs: 500, forMs: 1000 }],
+    members: { progressMs: 5000 },
+    timeLimitMs: 3000,
+    sentence: /^Unavailable/,
+  },
+  {
+    system: 'cursor',
+    bug: 'skips a row that commits late',
+    script: [1, 2, 3].map(() => ({ fault: 'db-stall', afterMs: 200, forMs: 800 })),
+    timeLimitMs: 4000,
+    sentence: /^Acknowledged write lost/,
+  },
+  {
+    system: 'lease',
+    bug: 'takes its lease in two commands',
+    timeLimitMs: 30_000,
+    sentence: /no node sweeps/,
+  },
+];
 
 const QUIET = { hasNoFaults: true, timeLimitMs: 5000 };
 const restart = (fault, afterMs = 1000) => ({

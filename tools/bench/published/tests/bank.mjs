@@ -12,6 +12,9 @@ INSERT INTO accounts VALUES ${accounts.map((id) => `(${id}, 100)`).join(', ')};`
 const settings = { tcp_keepalives_idle: 10 };
 const db = isLibrary('knex') ? mariadb(schema) : postgres({ schema, settings });
 
+// None of these pools promises to replace a session that has become read-only. They leave that to the application.
+export const options = isLibrary('knex') ? {} : { without: 'db-failover' };
+
 export const workload = defineWorkload(systemOf('bank', db), {
   name: 'bank',
   // A transfer locks the lower account first, so that no two of them deadlock.

@@ -4,6 +4,9 @@ import { defineSystem, defineWorkload } from 'umpire/harness';
 import { postgres } from 'umpire/services';
 import { environment, isLibrary } from '../programs/library.mjs';
 
+// Neither pool promises to replace a session that has become read-only. They leave that to the application.
+export const options = { without: 'db-failover' };
+
 const db = postgres({ schema: 'CREATE TABLE item (id SERIAL PRIMARY KEY, value INT)' });
 const module = isLibrary('postgres') ? '../programs/reserve.mjs' : '../programs/mikro-orm.mjs';
 const system = defineSystem({ module, uses: { db }, environment });

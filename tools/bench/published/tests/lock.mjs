@@ -5,7 +5,7 @@ import { redis } from 'umpire/services';
 import { remote, systemOf } from './glue.mjs';
 
 // The library leaves an error reply to its refresh unhandled by design, which ends the process.
-export const options = { without: 'db-read-only,db-full' };
+export const options = { without: 'db-read-only,db-failover,db-full' };
 
 export const workload = defineWorkload(systemOf('lock', redis()), {
   name: 'lock',
