@@ -92,6 +92,15 @@ describe.for(applicationRows.map((row) => [row.bug, row]))('a program that %s', 
   });
 });
 
+test('a kill after a rare write shrinks to the kinds of writes that it needs', async () => {
+  const folder = scratchFolder();
+  const row = applicationRows.find(({ system }) => system === 'lease');
+  const options = '--world simulation --seed 1 --concurrency 3 --time-limit 30s --shrink-budget 0';
+  await runUmpire(folder, ['test', writeTestFile(folder, row), ...options.split(' ')]);
+  const { output } = await runUmpire(folder, ['shrink', 'store/latest', '--budget', '120s']);
+  expect(output).toMatch(/kill of node \d at .* after its write to db: setnx owner is needed/);
+});
+
 test('a stall that finds no commit does not count', async () => {
   const row = { system: 'postgres', script: [{ fault: 'db-stall' }], timeLimitMs: 2000 };
   const { faults } = await simulateRow({

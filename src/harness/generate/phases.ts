@@ -32,7 +32,7 @@ const MIXED_MS = 10_000;
 const MIN_PHASE_MS = 1500;
 const MIN_LONG_MS = 6000;
 const MIN_HOLD_MS = 50;
-/** A service may get a kind of fault only once, so that fault has to overlap an operation. */
+/** One of several services may get a kind of fault only once, so that fault has to overlap an operation. */
 const FIRST_HOLD_MS = 300;
 /** The clients are silent for so long before an outage, so that their connections are idle. */
 const IDLE_MS = 1500;
@@ -204,11 +204,12 @@ class PhaseWriter {
     this.phases.push({ at: this.#atMs, load });
     let offsetMs = LEAD_MS;
     for (let turn = 0; turn < choices.length || offsetMs < lengthMs - 300; turn++) {
-      const chain = this.#chainOf(choices[turn % choices.length] as Choice);
+      const choice = choices[turn % choices.length] as Choice;
+      const chain = this.#chainOf(choice);
       const [first] = chain as [FaultKind];
       const leftMs = (lengthMs - offsetMs) / Math.max(1, choices.length - turn);
       const [drawnMs, gapMs] = timesOf(first, leftMs, prng);
-      const isFirstTurn = first.service !== undefined && turn < choices.length;
+      const isFirstTurn = choice.length > 1 && turn < choices.length;
       const holdMs = isFirstTurn ? Math.max(drawnMs, FIRST_HOLD_MS) : drawnMs;
       const at = this.#atMs + Math.min(offsetMs, lengthMs - LEAD_MS);
       // The run waits for a turn that does not fit into the phase. A service without traffic does not pass that time on.

@@ -64,7 +64,8 @@ export function describeLikelihood(result: Explained, word: NodeWord): readonly 
     const why = hasFailed
       ? `${failed} of ${runs} runs fail without it`
       : 'shrinking did not remove it';
-    return `${nameOf(fault, word)} ${needOf(fault, result)}: ${why}`;
+    const after = fault.afterWrite === undefined ? '' : ` after its write to ${fault.afterWrite}`;
+    return `${nameOf(fault, word)}${after} ${needOf(fault, result)}: ${why}`;
   });
   const { failed, runs } = likelihood.plan;
   const isReal = (result.world ?? 'simulation') !== 'simulation';

@@ -29,6 +29,31 @@ test.each([
   ]);
 });
 
+test('a pass names what one of several services did not get', () => {
+  const uses = { db: redis(), queue: redis() };
+  const system = defineSystem({ name: 'a', ports: { a: 1 }, uses, program() {}, open() {} });
+  const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
+  const planned = [
+    { id: '1', kind: 'db-kill', params: {}, heal: { after: 20_000 } },
+    { id: '2', kind: 'queue-kill', params: {}, heal: { after: 500 } },
+    { id: '3', kind: 'queue-sigterm', params: {}, heal: { after: 50 } },
+  ];
+  const faults = planned.map(({ id, kind }) => ({
+    ...faultOf(kind, []),
+    id,
+    overlappedOperations: id === '3' ? 0 : 1,
+  }));
+  const evidence = {
+    plan: { ...plan, faults: planned, phases: [] },
+    history: [],
+    faults,
+    isSimulated: true,
+  };
+  const notes = faultNotes(evidence, workload).join('\n');
+  expect(notes).toContain('no time for a long outage of queue.');
+  expect(notes).toMatch(/^queue-sigterm overlapped no operation/m);
+});
+
 test('a fault that cannot apply to a service is left out, unless no fault has met that service', () => {
   const system = defineSystem({
     name: 'a',

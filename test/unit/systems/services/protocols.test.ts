@@ -7,7 +7,7 @@ import { Breaks } from '../../../../src/harness/interfaces/breaks.ts';
 import { MessageRecorder } from '../../../../src/harness/messages/message-trace.ts';
 import { StreamParser } from '../../../../src/harness/messages/wire-tap/stream-parser.ts';
 import { LinkProxy } from '../../../../src/harness/world/real/link-proxy.ts';
-import { MOST_REQUESTS } from '../../../../src/systems/services/description.ts';
+import { MOST_REQUESTS, readerOf } from '../../../../src/systems/services/description.ts';
 import { postgresProtocol } from '../../../../src/systems/services/postgres-protocol.ts';
 import { follower } from '../../../../src/systems/services/real-service.ts';
 import { redisProtocol } from '../../../../src/systems/services/redis-protocol.ts';
@@ -249,3 +249,34 @@ test.each(PROTOCOLS)(
     await fc.assert(property, { numRuns: 30 });
   },
 );
+
+/** Returns the kinds of the acknowledged writes. Requests and replies take turns. */
+function kindsIn(protocol, turns: string[]): string[] {
+  const read = readerOf(protocol);
+  return turns.flatMap((text, turn) => {
+    const { write } = read(Buffer.from(text, 'latin1'), turn % 2 === 0);
+    return write ? write.kind : [];
+  });
+}
+
+test('the kind of a transaction is its first write without the values', () => {
+  const transaction = (sql: string) => [
+    ...[frame('Q', 'BEGIN\0'), done('BEGIN', 'T')],
+    ...[frame('Q', `${sql}\0`), done('DELETE 1', 'T')],
+    ...[frame('Q', 'COMMIT\0'), done('COMMIT', 'I')],
+  ];
+  const turns = [
+    ...START,
+    ...transaction('DELETE FROM a WHERE n = 7'),
+    ...transaction('DELETE FROM b'),
+  ];
+  expect(kindsIn(postgresProtocol, turns)).toEqual(['DELETE FROM a WHERE n = ?', 'DELETE FROM b']);
+});
+
+test.each([
+  ['SETNX lock:7 me', ':1', 'SETNX lock'],
+  ['SETNX lock:7 me', ':0', 'SETNX lock (no change)'],
+  ['SET ab3f9 me', '+OK', 'SET'],
+])('%s with the reply %s has the kind %s', (command, reply, kind) => {
+  expect(kindsIn(redisProtocol, [`${command}\r\n`, `${reply}\r\n`])).toEqual([kind]);
+});
