@@ -2,7 +2,7 @@
 import { PRELOAD } from '../../harness/interfaces/service-program.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
-import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
+import { checkOptionsBy, type Rule } from '../../harness/world/programs/script-arguments.ts';
 import { askText } from '../../harness/world/real/probes.ts';
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword } from './description.ts';
@@ -12,20 +12,34 @@ import {
   type CommonServiceOptions,
   DATABASE_RULES,
   describedService,
-  SETTINGS,
+  isSetting,
   type ServiceAccess,
 } from './service.ts';
 
+type Value = string | number;
+
 /** The options of `redis`. */
 export interface RedisOptions extends CommonServiceOptions {
-  /** Settings of `redis.conf`. By default each write is flushed before its reply, so that no fault loses it. */
-  readonly settings?: Readonly<Record<string, string | number>>;
+  /**
+   * Settings of `redis.conf`. A list gives its directive once for each value. By default each write is flushed before its reply, so that
+   * no fault loses it.
+   */
+  readonly settings?: Readonly<Record<string, string | number | readonly (string | number)[]>>;
 }
+
+const DIRECTIVES: Rule = [
+  'an object of strings, numbers and lists of them that are not empty',
+  (value) =>
+    value?.constructor === Object &&
+    Object.values(value).every((one) => [one].flat().length > 0 && [one].flat().every(isSetting)),
+];
 
 const DURABLE = { appendonly: 'yes', appendfsync: 'always' };
 
 /** A stock server loses its latest writes at every kill, which would hide all other findings. So a run names what Umpire has set. */
-function durabilityNoteOf(settings: NonNullable<RedisOptions['settings']>): string | undefined {
+function durabilityNoteOf(
+  settings: Readonly<Record<string, Value | undefined>>,
+): string | undefined {
   const added = Object.entries(DURABLE).filter(([name]) => !(name in settings));
   if (added.length === 0 || settings.appendonly === 'no') return undefined;
   const names = added.map((setting) => setting.join(' ')).join(' and ');
@@ -71,13 +85,18 @@ $name-cli -s "$copy/socket" "$@"`;
  * ```
  */
 export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, SimulatedServer> {
-  checkOptionsBy('redis', options, { ...DATABASE_RULES, settings: SETTINGS });
-  const { image, settings = {} } = options;
+  checkOptionsBy('redis', options, { ...DATABASE_RULES, settings: DIRECTIVES });
+  const { image, settings: directives = {} } = options;
+  // If a directive has only one value, the server takes the last.
+  const settings = Object.fromEntries(
+    Object.entries(directives).map(([name, values]) => [name, [values].flat().at(-1)]),
+  );
+  const users = [directives.user ?? []].flat();
   const own =
     settings.requirepass === undefined
       ? undefined
       : `${settings.requirepass}`.replace(/^(["'])(.*)\1$/, '$2');
-  const hasOwnUsers = 'aclfile' in settings || /^default\b/.test(`${settings.user}`);
+  const hasOwnUsers = 'aclfile' in settings || users.some((user) => /^default\b/.test(`${user}`));
   return describedService(options, {
     port: 6379,
     protocol: redisProtocol,
@@ -92,12 +111,12 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
         ...DURABLE,
         'protected-mode': 'no',
         requirepass,
-        ...settings,
+        ...directives,
         bind: host,
         port,
       };
-      const lines = Object.entries(all).map(
-        ([name, value]) => `${name} ${value === '' ? '""' : value}\n`,
+      const lines = Object.entries(all).flatMap(([name, values]) =>
+        [values].flat().map((value) => `${name} ${value === '' ? '""' : value}\n`),
       );
       return {
         command: ['sh', '-c', START, 'sh', image === undefined ? '.' : MOUNT],

@@ -53,11 +53,11 @@ export interface ServiceOptions extends CommonServiceOptions {
 }
 
 export const TEXT: Rule = ['a string', (value) => typeof value === 'string'];
+export const isSetting = (value: unknown): boolean =>
+  typeof value === 'string' || Number.isFinite(value);
 export const SETTINGS: Rule = [
   'an object of strings and numbers',
-  (value) =>
-    value?.constructor === Object &&
-    Object.values(value).every((one) => typeof one === 'string' || Number.isFinite(one)),
+  (value) => value?.constructor === Object && Object.values(value).every(isSetting),
 ];
 const DATABASE_FAULTS = [...SERVICE_FAULTS, ...REFUSALS];
 const someOf = (faults: readonly ServiceFault[]): Rule => [
