@@ -105,6 +105,8 @@ export interface SteppedProgram {
   openScript?(): string;
   /** Rejects while the server does not serve. */
   ping?(at: HostAndPort): Promise<unknown>;
+  /** Identifies the data of `prepare` that is not in the test file, so that a replay can name a difference. */
+  dataVersion?(): string | undefined;
   /** Runs once, before the nodes start. */
   prepare?(at: HostAndPort): Promise<unknown>;
 }

@@ -13,4 +13,12 @@ export interface UsedService<Access = unknown, Controls = unknown>
   readonly variable?: string | undefined;
   /** Why it cannot run in this world, or undefined if it can. */
   whyNotIn?(world: WorldName): string | undefined;
+  /**
+   * Does the work that all runs of a command share, before the first of them. `folder` is that of the test file, and `name` identifies
+   * the service. A worker loads the file again, and passes the result of the main thread as `known`.
+   */
+  prepare?(
+    place: { readonly folder: string; readonly name: string },
+    known?: string,
+  ): Promise<string>;
 }

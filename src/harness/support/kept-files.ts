@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, linkSync, lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { threadId } from 'node:worker_threads';
 
@@ -30,16 +30,21 @@ export function keptFolder(): string {
   throw new Error(`it needs a folder that only this user can write, such as ${usual}`);
 }
 
+/** The path of the result of these inputs, whether it is kept or not. */
+export function keptPath(name: string, inputs: readonly string[]): string {
+  const hash = createHash('sha256').update(inputs.join('\0')).digest('hex');
+  return join(keptFolder(), `${name}-${hash.slice(0, 20)}`);
+}
+
 /** Returns the path of the result. `make` writes it to the given path, unless it is kept already. */
 export function keptFile(
   name: string,
   inputs: readonly string[],
   make: (path: string) => void,
 ): string {
-  const folder = keptFolder();
-  const hash = createHash('sha256').update(inputs.join('\0')).digest('hex');
-  const path = join(folder, `${name}-${hash.slice(0, 20)}`);
+  const path = keptPath(name, inputs);
   if (existsSync(path)) return path;
+  const folder = dirname(path);
   for (const old of readdirSync(folder).filter((one) => one.startsWith(DRAFT))) {
     const { mtimeMs = 0 } = lstatSync(join(folder, old), { throwIfNoEntry: false }) ?? {};
     if (mtimeMs < Date.now() - DRAFT_MS) rmSync(join(folder, old), { force: true });
@@ -55,4 +60,15 @@ export function keptFile(
     rmSync(draft, { force: true });
   }
   return path;
+}
+
+/** Removes the results with this name, apart from the `count` that were changed last. */
+export function removeOldest(name: string, count: number): void {
+  const folder = keptFolder();
+  const files = readdirSync(folder)
+    .filter((one) => one.startsWith(`${name}-`))
+    .map((one) => join(folder, one))
+    .map((path) => ({ path, timeMs: lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .sort((one, other) => other.timeMs - one.timeMs);
+  for (const { path } of files.slice(count)) rmSync(path, { force: true });
 }

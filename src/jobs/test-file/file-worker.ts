@@ -4,18 +4,25 @@ import { exportedModules } from '../../build/modules.ts';
 import type { Engine } from '../engine/engine.ts';
 import { programEngine } from '../engine/program-engine.ts';
 import { serveCalls } from '../engine/worker-pool.ts';
+import { type Prepared, prepareServices } from './prepare-services.ts';
 import { loadSystemFile } from './system-file.ts';
 import { typeScriptHooks } from './user-modules.ts';
 
 /** They describe the test, and the harness must recognize their classes. The other entry points run as simulated code. */
 const SHARED = /\/(harness|checker|services)$/;
 
-export async function serve({ file }: { readonly file: string }): Promise<void> {
-  serveCalls(await fileEngine(file));
+interface Source {
+  readonly file: string;
+  readonly prepared: Prepared;
 }
 
-async function fileEngine(file: string): Promise<Engine> {
+export async function serve(source: Source): Promise<void> {
+  serveCalls(await fileEngine(source));
+}
+
+async function fileEngine({ file, prepared }: Source): Promise<Engine> {
   const { workloads } = await loadSystemFile(file);
+  await prepareServices(file, workloads.values(), prepared);
   const aliases = new Map<string, string | object>();
   const { exports } = typeScriptHooks();
   for (const { specifier } of exportedModules()) {

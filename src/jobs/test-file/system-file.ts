@@ -22,6 +22,7 @@ import { type Engine, makeEngine } from '../engine/engine.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
 import { UsageError } from '../summary/errors.ts';
+import { type Prepared, prepareServices } from './prepare-services.ts';
 import { importUserFile, typeScriptLauncher, workerModule } from './user-modules.ts';
 
 export interface SystemFile {
@@ -180,6 +181,11 @@ function isWorkload(value: unknown): value is Workload {
 export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'workloads'>): Testbed {
   const engine: Engine = makeEngine(workloads);
   const folder = dirname(resolve(path));
+  let preparing: Promise<Prepared> | undefined;
+  const prepareOnce = (): Promise<Prepared> => {
+    preparing ??= prepareServices(path, workloads.values());
+    return preparing;
+  };
   return {
     traits: {
       ...[...workloads.values()].find(({ system }) => system.traits)?.system.traits,
@@ -189,9 +195,10 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
         faults.every(({ kind }) => faultKinds.get(kind)?.family === 'process'),
     },
     async engineFile() {
+      const prepared = await prepareOnce();
       // Simulated programs run in UTC, and a worker cannot change its time zone.
       Object.assign(process.env, { TZ: 'UTC' });
-      return workerModule({ file: resolve(path) });
+      return workerModule({ file: resolve(path), prepared });
     },
     async programWorld(plan) {
       const { system } = workloads.get(plan.workload) as Workload;
@@ -205,6 +212,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
       }
       replacements(simulatedModulesOf(system), folder);
       prepareModule(system, folder);
+      await prepareOnce();
       const world = new ProgramWorld({ plan, system, folder, loadSystem: async () => system });
       world.checkCommands();
       return world;
@@ -220,6 +228,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
         );
       }
       prepareModule(found.system, folder);
+      if (name !== 'running') await prepareOnce();
       const options = {
         cluster,
         seed,

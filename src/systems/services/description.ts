@@ -36,7 +36,10 @@ export type Protocol = (listener: Listener) => readonly [requests: Parser, repli
 
 /** Without `ping`, its port has to accept connections. `port` is for where it has an address of its own. */
 export interface ServiceDescription
-  extends Pick<SteppedProgram, 'port' | 'program' | 'ping' | 'prepare' | 'openScript'> {
+  extends Pick<
+    SteppedProgram,
+    'port' | 'program' | 'ping' | 'prepare' | 'dataVersion' | 'openScript'
+  > {
   readonly image: string | undefined;
   /** Present for a real server that can run on the simulated clock. Any other service is simulated as a Node program. */
   readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;

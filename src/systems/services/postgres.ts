@@ -1,12 +1,15 @@
 /** PostgreSQL as a service that an application under test uses. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { type Orphan, PRELOAD } from '../../harness/interfaces/service-program.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
-import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
+import { checkOptionsBy, type Rule } from '../../harness/world/programs/script-arguments.ts';
 import type { SimulatedServer } from './controls.ts';
-import { COPY_DATA, type Login, randomPassword } from './description.ts';
+import { COPY_DATA, type Login, randomPassword, type ServiceDescription } from './description.ts';
+import { keptMigration, type Migration } from './postgres-migration.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
@@ -23,11 +26,25 @@ import {
 
 /** The options of `postgres`. */
 export interface PostgresOptions extends CommonServiceOptions {
-  /** SQL that runs once, before the nodes start. It may be a plain dump of `pg_dump`. */
+  /**
+   * The project's own migration: a command that reads `DATABASE_URL`, or an async function. It runs on a temporary server, and each
+   * run begins with its result. That result is cached until a file of the project changes.
+   */
+  readonly migrate?: Migration;
+  /** SQL that runs once, after `migrate` and before the nodes start. It may be a plain dump of `pg_dump`. */
   readonly schema?: string;
   /** Settings of `postgresql.conf`. */
   readonly settings?: Readonly<Record<string, string | number>>;
 }
+
+const MIGRATION: Rule = [
+  'a line of shell, a list of strings or a function',
+  (value) => {
+    const words = [value].flat();
+    const isCommand = Boolean(words[0]) && words.every((word) => typeof word === 'string');
+    return isCommand || typeof value === 'function';
+  },
+];
 
 /** Distributions keep the server out of the PATH. */
 const FIND = `set -e
@@ -54,6 +71,14 @@ const sharePassword = (password: string): string => `DO $$ DECLARE name name; BE
     EXECUTE format('ALTER ROLE %I PASSWORD %L', name, '${password}');
   END LOOP;
 END $$`;
+
+async function loadMigrated(at: Login, dump: string | undefined): Promise<void> {
+  if (dump === undefined)
+    throw new Error('`migrate` runs only for `uses` of a test file. In a script, give a `schema`');
+  await runScript(at, dump).catch((cause: Error) => {
+    throw new Error(`the dump of its \`migrate\` failed ${cause.message}`, { cause });
+  });
+}
 
 async function askKeepAliveMs(at: Login, database: string): Promise<number> {
   const session = new Session(at);
@@ -138,12 +163,18 @@ PGDATABASE=${shellWord(database)} psql -h "$copy" -U postgres "$@"`;
 export function postgres(
   options: PostgresOptions = {},
 ): UsedService<ServiceAccess, SimulatedServer> {
-  checkOptionsBy('postgres', options, { ...DATABASE_RULES, schema: TEXT, settings: SETTINGS });
-  const { image, schema = '', settings = {} } = options;
+  checkOptionsBy('postgres', options, {
+    ...DATABASE_RULES,
+    migrate: MIGRATION,
+    schema: TEXT,
+    settings: SETTINGS,
+  });
+  const { image, migrate, schema = '', settings = {} } = options;
   const all = { ...(mayStoreData() ? {} : LOG_WITHOUT_ROWS), ...settings };
   const flags = Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   let database = 'postgres';
-  return describedService(options, {
+  let migrated: { readonly dump: string; readonly version: string } | undefined;
+  const empty: Omit<ServiceDescription, 'image'> = {
     port: 5432,
     protocol: postgresProtocol,
     variable: 'DATABASE_URL',
@@ -170,7 +201,12 @@ export function postgres(
       `postgres://postgres${password ? `:${password}` : ''}@${host}:${port}/${encodeURIComponent(database)}`,
     openScript: () => openScript(database),
     ping: (at) => runScript(at, ''),
+  };
+  const described = describedService(options, {
+    ...empty,
+    dataVersion: () => migrated?.version,
     async prepare(at: Login) {
+      if (migrate !== undefined) await loadMigrated(at, migrated?.dump);
       database = await runScript(at, schema).catch((cause: Error) => {
         throw new Error(`its \`schema\` failed ${cause.message}`, { cause });
       });
@@ -179,4 +215,15 @@ export function postgres(
       await runScript(at, 'CHECKPOINT');
     },
   });
+  if (migrate === undefined) return described;
+  return {
+    ...described,
+    async prepare(place, known) {
+      const path = known ?? (await keptMigration(migrate, place, { ...empty, image }));
+      const dump = readFileSync(path, 'utf8');
+      const digest = createHash('sha256').update(dump).digest('hex');
+      migrated = { dump, version: `migrated data ${digest.slice(0, 12)}` };
+      return path;
+    },
+  };
 }

@@ -98,6 +98,8 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     const server = new SteppedServer({ site, name, machine, program, print, keptIn: this.#keptIn });
     machine.latencyUs = site.databaseLatencyUs;
     site.servers.add(server.version);
+    const dataVersion = program.dataVersion?.();
+    if (dataVersion !== undefined) site.servers.add(dataVersion);
     const own = { name: 'the operator', hostname: 'operator', print, onExit(): void {} };
     this.#operator ??= new Computer(site, own).startResident();
     const operator = this.#operator;

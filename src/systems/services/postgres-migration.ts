@@ -1,0 +1,156 @@
+/** Runs a project's own migration on a temporary server, and keeps a dump of the result in the user's cache. */
+import { spawn, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, utimesSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import process from 'node:process';
+import { messageOf } from '../../base/thrown.ts';
+import { clusterFor } from '../../harness/interfaces/planner.ts';
+import type { ServiceRun } from '../../harness/interfaces/used-services.ts';
+import { MessageRecorder } from '../../harness/messages/message-trace.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { keptFile, keptPath, removeOldest } from '../../harness/support/kept-files.ts';
+import { inheritedVariables } from '../../harness/support/node-variables.ts';
+import type { ServiceDescription } from './description.ts';
+import { dumpOf } from './postgres-dump.ts';
+import { projectDigest } from './project-digest.ts';
+import { startService } from './real-service.ts';
+
+/** The temporary server on which `migrate` runs. User and database are `postgres`. */
+export interface MigrationTarget {
+  readonly url: string;
+  readonly host: string;
+  readonly port: number;
+  readonly password: string;
+}
+
+/** A line of shell, a program with its arguments, or an async function. */
+export type Migration = string | readonly string[] | ((target: MigrationTarget) => unknown);
+
+const KEPT_NAME = 'migration';
+/** Each change of a project adds a dump to the cache. */
+const MAX_KEPT = 50;
+const OUTPUT_CHARACTERS = 4000;
+const HAS_EFFECT = /^CREATE (?!ROLE postgres;)/m;
+
+async function runCommand(
+  command: string | readonly string[],
+  folder: string,
+  { url, host, port, password }: MigrationTarget,
+): Promise<void> {
+  const [program = '', ...words] = typeof command === 'string' ? ['sh', '-c', command] : command;
+  const child = spawn(program, words, {
+    cwd: folder,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: {
+      ...inheritedVariables(),
+      DATABASE_URL: url,
+      PGHOST: host,
+      PGPORT: `${port}`,
+      PGUSER: 'postgres',
+      PGPASSWORD: password,
+      PGDATABASE: 'postgres',
+    },
+  });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output = (output + text).slice(-OUTPUT_CHARACTERS);
+    });
+  }
+  const kill = (): void => void child.kill();
+  process.on('exit', kill);
+  const [code, signal] = await once(child, 'close').finally(() => process.off('exit', kill));
+  if (code === 0) return;
+  const ending = signal === null ? `exit code ${code}` : `signal ${signal}`;
+  throw new Error(`It ended with ${ending}.\n${output.trimEnd()}`);
+}
+
+async function migratedDump(
+  migration: Migration,
+  folder: string,
+  description: ServiceDescription,
+): Promise<string> {
+  const run: ServiceRun = {
+    name: KEPT_NAME,
+    seed: '0',
+    cluster: clusterFor({}, 0),
+    recorder: new MessageRecorder(),
+    print(): void {},
+    nowUs: () => 0,
+    isOver: () => false,
+  };
+  const server = await startService(description, '127.0.0.1', run);
+  try {
+    const { host, port, password = '' } = server;
+    const target = { url: description.urlOf(server), host, port, password };
+    if (typeof migration === 'function') await migration(target);
+    else await runCommand(migration, folder, target);
+    const dump = await dumpOf(server);
+    if (HAS_EFFECT.test(dump)) return dump;
+    throw new Error('It created nothing. It has to use the server of DATABASE_URL or `url`.');
+  } finally {
+    // A function may have left a pool open, which throws when its server stops.
+    const ignore = (): void => {};
+    process.on('uncaughtException', ignore);
+    await server.stop?.().finally(() => process.off('uncaughtException', ignore));
+  }
+}
+
+function inputsOf(
+  migration: Migration,
+  folder: string,
+  description: ServiceDescription,
+): readonly string[] {
+  const { image, stepped, program } = description;
+  const words =
+    typeof migration === 'function'
+      ? []
+      : [migration]
+          .flat()
+          .join(' ')
+          .split(/[\s='"]/);
+  // A command may name files outside of the project.
+  const paths = words
+    .filter((word) => /^(\.\.)?\/./.test(word))
+    .map((word) => resolve(folder, word));
+  const version =
+    image ?? spawnSync('sh', ['-c', stepped?.versionScript ?? ''], { encoding: 'utf8' }).stdout;
+  return [
+    folder,
+    typeof migration === 'function' ? `${migration}` : JSON.stringify(migration),
+    version,
+    // The command of the server has its settings.
+    JSON.stringify(program({ host: '', port: 0 })),
+    projectDigest(folder, paths) ?? randomUUID(),
+  ];
+}
+
+/**
+ * Returns the path of the dump. `description` is that of an empty server. `name` tells apart two functions with the same text.
+ */
+export async function keptMigration(
+  migration: Migration,
+  { folder, name }: { readonly folder: string; readonly name: string },
+  description: ServiceDescription,
+): Promise<string> {
+  const inputs = [name, ...inputsOf(migration, folder, description)];
+  const path = keptPath(KEPT_NAME, inputs);
+  if (existsSync(path)) {
+    utimesSync(path, new Date(), new Date());
+    return path;
+  }
+  removeOldest(KEPT_NAME, MAX_KEPT);
+  try {
+    const dump = await migratedDump(migration, folder, description);
+    return keptFile(KEPT_NAME, inputs, (draft) => writeFileSync(draft, dump, { mode: 0o600 }));
+  } catch (error) {
+    throw new HarnessError(
+      'migration-failed',
+      '`migrate` of postgres() failed.',
+      'Correct it, and run the command again.',
+      messageOf(error),
+    );
+  }
+}
