@@ -27,7 +27,15 @@ export function violationsIn(checks: readonly CheckResult[]): readonly Finding[]
     ordered.push(cause);
     left.delete(cause);
   }
-  return ordered;
+  return withDataFirst(ordered);
+}
+
+/** A restart cures a crash, but it does not bring back lost data. Findings about progress stay behind the crash that may explain them. */
+function withDataFirst(ordered: readonly Finding[]): readonly Finding[] {
+  const index = ordered.findIndex(({ anomaly }) => anomaly?.isOvercome === true);
+  if (index < 0) return ordered;
+  const ofData = ordered.slice(index + 1).filter(({ check }) => check.layer !== 'progress');
+  return [...new Set([...ordered.slice(0, index), ...ofData, ...ordered])];
 }
 
 function allOf(check: CheckResult): readonly Finding[] {

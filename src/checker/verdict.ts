@@ -67,6 +67,8 @@ export interface Anomaly {
   readonly time?: number;
   /** Nanoseconds of an earlier step that led to it. It decides which finding is the cause of the others. */
   readonly causeTime?: number;
+  /** The system has got over it, as over a crash by a restart. So findings about the data are shown first. */
+  readonly isOvercome?: true;
   readonly nodes?: readonly number[];
   /** Details for a reader: lines of plain text, or a drawing. */
   readonly story?: readonly string[];

@@ -17,6 +17,7 @@ import type { NodeAddress } from '../interfaces/node-address.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
 import type {
+  CrashPolicy,
   MakeNodeProgram,
   NodeClock,
   NodeKind,
@@ -105,6 +106,11 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
   readonly uses?: { readonly [Name in keyof Uses]: UsedService<Uses[Name]> };
   /** Checks throughout a run that `role` never shows two leaders. Default: true if the system has `uses`. */
   readonly singleLeader?: boolean;
+  /**
+   * A node that exits by itself is always restarted. With `true` that exit is no violation, and a pass counts the crashes. A node that
+   * crashes in a loop is still a violation. Default: false.
+   */
+  readonly mayCrash?: boolean;
   /** Results of `defineFault`. They are drawn beside the built-in faults, and a script can name them. */
   readonly faults?: readonly FaultKind[];
   /**
@@ -233,6 +239,7 @@ const members = {
   faults: true,
   uses: true,
   singleLeader: true,
+  mayCrash: true,
   role: true,
   failoverMs: true,
   isReady: true,
@@ -354,6 +361,7 @@ function systemOf<Client, Port extends string, Uses>(given: object, module?: str
     RULES.modules,
   );
   checkChoice(`the system ${name}`, 'disk', definition.disk ?? 'ordered', ['ordered', 'strict']);
+  checkArgument(`mayCrash of the system ${name}`, definition.mayCrash ?? false, RULES.flag);
   const uses = definition.uses as System['uses'];
   if (definition.singleLeader === true)
     requireMembers(`the system ${name}, which has singleLeader,`, definition, ['role']);
@@ -405,7 +413,8 @@ function definedNodes<Client, Port extends string, Uses>(
     readClock === undefined
       ? { kind: 'unreadable', why: 'the system has no `clock` to verify it by' }
       : { kind: 'asked', read: (address) => readClock(nodeOf(address)) };
-  const common = { clock, ...(disk && { disk }) };
+  const crashes: CrashPolicy = definition.mayCrash === true ? 'allowed' : 'reported';
+  const common = { clock, crashes, ...(disk && { disk }) };
   const program: MakeNodeProgram = (self, all, _, start = { count: 1, variant: undefined }) => {
     const made = definition.program(nodeOf(self), nodesOf(all), withAccess<Uses>(start, self));
     refuseUnknownMembers(`the program of ${name}`, made, programMembers);

@@ -17,8 +17,13 @@ export type Nodes =
   | CoreNodes
   | ExternalNodes;
 
+/** Whether the exit of a node is a violation. A node that crashes in a loop always is. */
+export type CrashPolicy = 'reported' | 'allowed';
+
 interface AnyNodes {
   readonly clock: NodeClock;
+  /** Present if a node that exits by itself is restarted. */
+  readonly crashes?: CrashPolicy;
   /** Makes the world that simulates the nodes, instead of the simulation of cores. That world adds its messages to `recorder`. */
   readonly simulate?: (plan: Plan, recorder?: MessageRecorder) => DrivenWorld;
 }

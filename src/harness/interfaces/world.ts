@@ -141,6 +141,12 @@ export interface ServerExit {
   readonly isCrash: boolean;
   /** The kind of the fault that kept the node from its service at its start. Such an exit is no violation. */
   readonly excuse?: string;
+  /** How the node was restarted after an exit without an excuse. `alone`: it had exited while all nodes started for the first time. */
+  readonly restart?: 'alone' | 'delayed';
+  /** The system may crash, so the exit is no violation. */
+  readonly isAllowed?: true;
+  /** It is the last of so many crashes in a row, and the node was not restarted. */
+  readonly loopLength?: number;
   /** Its last lines of output, where the world reads them. */
   readonly output?: readonly string[];
 }

@@ -3,6 +3,7 @@
  * healed must serve again within its bound.
  */
 
+import { counted } from '../../base/counted.ts';
 import type { NodeWord } from '../../base/node-word.ts';
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { clausesOf, inClauses } from '../../checker/wording.ts';
@@ -17,7 +18,20 @@ const MAX_REASON_CHARACTERS = 1500;
 /** A program needs some time from an error to its exit. */
 const LAST_ERROR_NS = 2e9;
 
+const RACE =
+  '. It served when it was started alone, so the first starts of the nodes probably race';
+
+function allowedCrashes({ exits }: Recording): string | undefined {
+  const allowed = exits.filter(({ isAllowed }) => isAllowed === true);
+  const [first] = allowed;
+  if (first === undefined) return undefined;
+  const { message } = anomalyOf(first, 'node', '');
+  return `mayCrash allowed ${counted(allowed.length, 'crash', 'crashes')}, each followed by a restart. First, ${message}`;
+}
+
 function summaryOfPass(recording: Recording, word: NodeWord): string {
+  const allowed = allowedCrashes(recording);
+  if (allowed !== undefined) return allowed;
   const mayStop = factsOf(recording).timeline.faults.some(({ effects }) =>
     effects.includes('disk'),
   );
@@ -52,15 +66,25 @@ function reasonOf({ code, reason, ending, lastWords }: ServerExit): string {
   return ending === processEnding(code) ? `last words: ${lastWords}` : reason;
 }
 
-function anomalyOf(exit: ServerExit, word: NodeWord, advice: string): Anomaly {
+/** `loop`: the last exit of the node, if it ended a loop of crashes. */
+function anomalyOf(exit: ServerExit, word: NodeWord, advice: string, loop?: ServerExit): Anomaly {
   const who = exit.node === CLIENTS ? 'the process of the clients' : `${word} ${exit.node}`;
   const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
   const [error, ...stack] = reasonOf(exit).split(/\n(?=\s+at )/) as [string, ...string[]];
   const why = error.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS);
   const when = `at ${(exit.time / 1e9).toFixed(3)} s`;
+  const isRace = exit.restart === 'alone';
+  const during = isRace ? `, while all ${word}s started at once` : '';
+  const sequel =
+    loop === undefined ? '' : `, and stayed down after ${loop.loopLength} crashes in a row`;
   return {
     kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-    ...inClauses(`${who} ${how} ${when}`, `: ${why}`, placeIn(stack), advice),
+    ...inClauses(
+      `${who} ${how} ${when}${during}${sequel}`,
+      `: ${why}`,
+      placeIn(stack),
+      isRace ? RACE : advice,
+    ),
     ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
     entries: [],
     time: exit.time,
@@ -73,9 +97,16 @@ export function checkServersLived(
   word: NodeWord,
   kinds: readonly FaultKind[] = [],
 ): CheckResult {
+  const loops = recording.exits.filter(({ loopLength }) => loopLength !== undefined);
   const anomalies = recording.exits
-    .filter(({ excuse }) => excuse === undefined)
-    .map((exit) => anomalyOf(exit, word, adviceAt(exit.time, recording, kinds)));
+    .filter(({ excuse, isAllowed }) => excuse === undefined && isAllowed !== true)
+    .map((exit): Anomaly => {
+      const loop = loops.find(({ node }) => node === exit.node);
+      const anomaly = anomalyOf(exit, word, adviceAt(exit.time, recording, kinds), loop);
+      // A node that stays down may be the reason why data is missing.
+      const isOvercome = exit.restart !== undefined && loops.length === 0;
+      return isOvercome ? { ...anomaly, isOvercome } : anomaly;
+    });
   const looked = recording.events.size;
   const ends = countExcusedEnds(recording);
   return {
@@ -113,11 +144,12 @@ export function checkAvailability(recording: Recording): CheckResult {
   };
 }
 
-export function excusedStarts({ exits }: Recording): string[] {
-  const notes = exits.flatMap(({ node, excuse }) =>
+/** The notes about exits that are no violation. */
+export function excusedExits(recording: Recording): string[] {
+  const notes = recording.exits.flatMap(({ node, excuse }) =>
     excuse === undefined
       ? []
       : `node ${node} ended at its start during ${excuse}, and was started again`,
   );
-  return [...new Set(notes)];
+  return [...new Set(notes), allowedCrashes(recording) ?? []].flat();
 }

@@ -31,7 +31,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
 import { assertions, unreachedAssertions } from './assertions.ts';
-import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
+import { checkAvailability, checkServersLived, excusedExits } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
 import { violationReasons } from './finding-text.ts';
@@ -252,7 +252,7 @@ export function judge(
     uncounted,
     stall.notes,
     diskNotes(recording, word),
-    excusedStarts(recording),
+    excusedExits(recording),
   ].flat();
   return {
     verdict,

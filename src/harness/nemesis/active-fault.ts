@@ -188,7 +188,7 @@ export class ActiveFault implements BegunFault {
 
   /** Records whether the fault is verified, has missed its victims, or neither. It is held in each case, so later faults keep their times. */
   *#verify({ injections, expectations: all, strobe }: FaultEffect): Task {
-    const { world, word, failedStarts } = this.#context;
+    const { world, word, supervisor } = this.#context;
     const steps = this.#steps;
     const expectations = all.filter(
       (one) => one.probe !== 'damage' || disksOf(world)?.hadNothingToDamage(one.node) !== true,
@@ -202,12 +202,13 @@ export class ActiveFault implements BegunFault {
 
     const hadExited =
       failures.length > 0
-        ? injections.some((one) => failedStarts.hasEndedSince(one, this.record.requested))
-        : injections.length > 0 && injections.every((one) => failedStarts.hasEnded(one));
+        ? injections.some((one) => supervisor.hasEndedSince(one, this.record.requested))
+        : injections.length > 0 &&
+          injections.every((one) => supervisor.hasEnded(one, this.record.requested));
     const shown = expectations.map((one) => describe(one, word)).concat(steps?.evidence ?? []);
     const { afterWrite } = this.record;
     if (afterWrite !== undefined) shown.push(`just after its write to ${afterWrite}`);
-    if (hadExited) this.#miss(`its ${word} had already exited during its start`);
+    if (hadExited) this.#miss(`its ${word} had exited by itself`);
     else if (failures.length > 0 && injections.some((one) => rowOf(one).mayMiss))
       this.#miss(failures.join('; '));
     else if (failures.length > 0) this.#disprove(failures.join('; '));
@@ -261,7 +262,7 @@ export class ActiveFault implements BegunFault {
   }
 
   *#verifyHeal(undone: readonly HeldInjection[]): Task {
-    const { world, word, ledger, failedStarts, oldConnections } = this.#context;
+    const { world, word, ledger, supervisor, oldConnections } = this.#context;
     const { record } = this;
     const steps = this.#steps;
     const ofDisks = whyUnmet(world, undone);
@@ -270,7 +271,7 @@ export class ActiveFault implements BegunFault {
     if (why !== undefined) record.whyUnmet = why;
 
     const isWaived = (one: Expectation): boolean =>
-      one.probe === 'process' && failedStarts.hasEnded(one);
+      one.probe === 'process' && supervisor.hasEnded(one);
     let failures = yield* verify(world, expectations, VERIFY_SLOWLY_MS, { isWaived, word });
     // A start that was refused halfway may have left something behind.
     const hasStarted = record.verified !== undefined || steps?.isMissed === true;

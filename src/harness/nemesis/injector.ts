@@ -70,13 +70,13 @@ export class Injector {
   }
 
   *#startNode(node: number, variant: string | undefined): Task {
-    const { world, word, failedStarts } = this.#context;
+    const { world, word, supervisor } = this.#context;
     const others = this.#heldWithout(node);
     if (others.length === this.held.length)
       throw new Error(`this fault has not stopped ${word} ${node}, so it cannot start it`);
     if (!this.#exchange(others).some(Boolean))
       throw new Error(`another fault keeps ${word} ${node} down`);
-    failedStarts.watch(node);
+    supervisor.watch(node);
     yield* world.inject({ action: 'start', node, variant });
   }
 
@@ -113,11 +113,11 @@ export class Injector {
   }
 
   *#inject(injection: Injection): Task<string | undefined> {
-    const { world, failedStarts } = this.#context;
-    if (injection.action === 'start') failedStarts.watch(injection.node);
+    const { world, supervisor } = this.#context;
+    if (injection.action === 'start') supervisor.watch(injection.node);
     const error = yield* failureOf(world.inject(injection));
     // A node that has exited cannot take a signal. The fault then counts as missed.
-    return injection.action !== 'start' && failedStarts.hasEnded(injection) ? undefined : error;
+    return injection.action !== 'start' && supervisor.hasEnded(injection) ? undefined : error;
   }
 }
 

@@ -8,11 +8,11 @@ import type { FaultRecord } from '../interfaces/result.ts';
 import type { World } from '../interfaces/world.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
 import type { BoundFaults } from './bound-faults.ts';
-import type { FailedStarts } from './failed-starts.ts';
 import type { Ledger } from './ledger.ts';
 import type { OldConnections } from './old-connections.ts';
 import type { PlanClock } from './plan-clock.ts';
 import type { ProgressWatch, Reactions } from './reactions.ts';
+import type { Supervisor } from './supervisor.ts';
 import type { Victims } from './victims.ts';
 
 /** A fault that has begun, as other faults see it. */
@@ -44,7 +44,7 @@ export interface NemesisContext {
   readonly bound: BoundFaults;
   readonly reactions: Reactions;
   readonly oldConnections: OldConnections;
-  readonly failedStarts: FailedStarts;
+  readonly supervisor: Supervisor;
   readonly progress: ProgressWatch | undefined;
   /** Starts a task in the background of the run. */
   spawn(task: Task): void;

@@ -17,7 +17,7 @@ import { sparedNodes } from '../interfaces/node-kinds.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
 import { isReading, type Workload } from '../interfaces/workload.ts';
-import type { Injection, ServerExit, World } from '../interfaces/world.ts';
+import type { Injection, World } from '../interfaces/world.ts';
 import {
   ACKNOWLEDGED,
   type Plan,
@@ -25,10 +25,8 @@ import {
   type PlanPhase,
   SERVICE_WRITE,
 } from '../plan/plan.ts';
-import { collectExits } from '../world/shared/listeners.ts';
 import { ActiveFault } from './active-fault.ts';
 import { BoundFaults } from './bound-faults.ts';
-import { FailedStarts, faultsOfServices } from './failed-starts.ts';
 import {
   excludeEachOther,
   type FaultKinds,
@@ -47,14 +45,13 @@ import { RareWrites } from './rare-writes.ts';
 import { type ProgressWatch, Reactions } from './reactions.ts';
 import { scriptOrder } from './script-order.ts';
 import { isSubstitute, Substitutes } from './substitutes.ts';
+import { faultsOfServices, Supervisor } from './supervisor.ts';
 import { Triggers } from './triggers.ts';
 import { Victims } from './victims.ts';
 
 /** Within this time after the start of a fault, the clients have done something, although they pause. */
 const OVERLAP_MS = 200;
 const IDLE_POLL_MS = 50;
-/** Within this time it is known whether an exit was that of a failed start. */
-const EXCUSE_MS = 3000;
 
 export interface NemesisOptions {
   readonly plan: Plan;
@@ -78,7 +75,7 @@ export interface Isolation {
 export class Nemesis {
   readonly clock: PlanClock;
   readonly bound: BoundFaults;
-  readonly failedStarts: FailedStarts;
+  readonly supervisor: Supervisor;
   /** After a failover, these faults wait for a read that reaches the old leader: see old-leader.ts. */
   readonly unvisited = new Set<PlanFault>();
   /** The present phase of the plan. Its silence ends by the plan's clock. */
@@ -88,7 +85,6 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #context: NemesisContext;
   readonly #kinds: FaultKinds;
-  readonly #exits: readonly ServerExit[];
   readonly #triggers: Triggers;
   readonly #rareWrites: RareWrites;
   readonly #substitutes: Substitutes;
@@ -122,14 +118,15 @@ export class Nemesis {
       exposed,
       over: this.#over,
     });
-    const hasCrashed = (): boolean => this.#crashes().length > 0;
+    const hasLostNode = (): boolean => this.supervisor.finalExit !== undefined;
 
-    this.#exits = collectExits(world);
     this.clock = clock;
     this.bound = new BoundFaults(plan, clock);
-    this.failedStarts = new FailedStarts({
+    this.supervisor = new Supervisor({
       world,
-      exits: this.#exits,
+      nodes,
+      crashes: system.nodes.crashes,
+      othersMs: plan.final.timeoutMs / 3,
       recorder,
       ledger,
       faults,
@@ -157,9 +154,9 @@ export class Nemesis {
       ledger,
       victims,
       bound: this.bound,
-      reactions: new Reactions(world, recorder, { progress, hasCrashed, workload }),
+      reactions: new Reactions(world, recorder, { progress, hasLostNode, workload }),
       oldConnections: new OldConnections(world, clock, () => faults.some((one) => one.isInjected)),
-      failedStarts: this.failedStarts,
+      supervisor: this.supervisor,
       progress,
       spawn,
     };
@@ -292,16 +289,16 @@ export class Nemesis {
   }
 
   /**
-   * Further faults cannot change the verdict: a violation is certain, a service is not back, or in a plan with phases a node has
-   * crashed or is stuck.
+   * Further faults cannot change the verdict: a violation is certain, a service is not back, or a node crashes in a loop. In a plan
+   * with phases it is enough that a node is stuck or stays down, or that there were many crashes.
    */
   get isDecided(): boolean {
-    const { plan, world, progress } = this.#options;
-    if (this.violation !== undefined) return true;
+    const { plan, progress } = this.#options;
+    const { finalExit, hasSeenEnough } = this.supervisor;
+    if (this.violation !== undefined || finalExit?.loopLength !== undefined) return true;
     if (this.#faults.some(({ record }) => record.isStillStarting)) return true;
     if (plan.phases === undefined) return false;
-    const excusedNs = world.nowNs() - EXCUSE_MS * 1e6;
-    return progress?.isBroken === true || this.#crashes().some(({ time }) => time < excusedNs);
+    return progress?.isBroken === true || finalExit !== undefined || hasSeenEnough;
   }
 
   get #isClosed(): boolean {
@@ -313,11 +310,7 @@ export class Nemesis {
   }
 
   get #isNodeDown(): boolean {
-    return this.failedStarts.waiting.size > 0 || this.#crashes().length > 0;
-  }
-
-  #crashes(): readonly ServerExit[] {
-    return this.#exits.filter((exit) => !this.failedStarts.excuses.has(exit));
+    return this.supervisor.waiting.size > 0 || this.supervisor.finalExit !== undefined;
   }
 
   #find(fault: PlanFault): ActiveFault | undefined {
@@ -428,7 +421,6 @@ export class Nemesis {
   *#begin(fault: PlanFault, reporter?: number): Task<ActiveFault | undefined> {
     while (!this.#isClosed && !this.#leftOut.has(fault)) {
       this.#due.add(fault);
-      this.failedStarts.noticeExits();
       if (!this.#mustWait(fault)) return this.#launch(fault, reporter);
       yield* until((retry) => this.#waiting.push({ kind: this.#kindOf(fault), retry }));
     }
@@ -438,7 +430,7 @@ export class Nemesis {
   /** True while a fault is active that this one must not overlap with. */
   #mustWait(fault: PlanFault): boolean {
     if (fault.isScripted === true || fault.branch !== undefined) return false;
-    if (this.failedStarts.waiting.size > 0) return true;
+    if (this.supervisor.waiting.size > 0) return true;
     const kind = this.#kindOf(fault);
     // An old leader shows its mistakes only briefly, and only to requests that reach it.
     const disturbs = (other: ActiveFault): boolean =>

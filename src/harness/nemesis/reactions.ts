@@ -43,8 +43,8 @@ export interface ProgressWatch {
 interface Watch {
   readonly workload?: Workload | undefined;
   readonly progress: ProgressWatch | undefined;
-  /** A node has ended by itself. It is not started again before the final phase. */
-  hasCrashed(): boolean;
+  /** A node has ended by itself, and is not restarted. */
+  hasLostNode(): boolean;
 }
 
 export class Reactions {
@@ -142,12 +142,12 @@ export class Reactions {
   *service(nodes: readonly number[], withinMs: number): Task {
     if (this.#missed.service >= MAX_MISSES) return;
     const world = this.#world;
-    const { progress, hasCrashed } = this.#watch;
+    const { progress, hasLostNode } = this.#watch;
     const startNs = world.nowNs();
     const waitedMs = (): number => (world.nowNs() - startNs) / 1e6;
     const limitMs = Math.max(withinMs, progress?.waitMs ?? 0);
     const isHopeless = (): boolean =>
-      hasCrashed() || progress?.isBroken === true || waitedMs() >= limitMs;
+      hasLostNode() || progress?.isBroken === true || waitedMs() >= limitMs;
 
     yield* sleep(world, POLL_MS);
     const { isServing } = yield* awaitServing(world, nodes, limitMs, isHopeless);

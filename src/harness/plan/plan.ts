@@ -230,7 +230,7 @@ export interface Plan {
   readonly knobs: PlanKnobs;
   readonly clients: readonly PlanClient[];
   readonly faults: readonly PlanFault[];
-  /** Present if no fault was chosen by the user. The run then ends early when a node has crashed or is stuck. */
+  /** Present if no fault was chosen by the user. The run then ends early when a node is stuck or stays down. */
   readonly phases?: readonly PlanPhase[];
   /** In words: the phases that did not fit into the time limit. */
   readonly omitted?: readonly string[];

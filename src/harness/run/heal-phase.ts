@@ -31,11 +31,12 @@ export function* healEverything(run: Run): Task {
   yield* requireServing(run, 'final', others);
 }
 
-/** A node that has exited by itself must still have its data. */
+/** A node that has exited by itself must still have its data. This starts those that the supervisor does not. */
 function* restartIfExited(run: Run, node: number): Task {
-  const { world, word } = run;
+  const { world, word, nemesis } = run;
+  const askedNs = world.nowNs();
   const { state } = yield* world.probe({ probe: 'process', node });
-  if (state !== 'dead') return;
+  if (state !== 'dead' || nemesis.supervisor.hasEndedSince({ node }, askedNs)) return;
   const error = yield* failureOf(world.inject({ action: 'start', node }));
   if (error !== undefined) run.failedRestarts.push(`${word} ${node} did not start: ${error}`);
 }

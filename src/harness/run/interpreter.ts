@@ -22,16 +22,15 @@ import { Invariants } from './invariants.ts';
 import { applyLoad } from './load-phase.ts';
 import { type AnyRun, EarlyEnd, Run } from './run.ts';
 import { type RunStatus, statusOf } from './run-status.ts';
-import { NotServing, requireServing } from './serving.ts';
-import { bootstrap, setUp, startNodes } from './start-phase.ts';
+import { NotServing } from './serving.ts';
+import { formCluster, setUp, startNodes } from './start-phase.ts';
 
 const LAG_POLL_MS = 250;
 
 /** The phases of a run with clients and faults. */
 function* runPhases(run: Run): Task {
   yield* startNodes(run);
-  yield* bootstrap(run);
-  const modes = yield* requireServing(run, 'start');
+  const modes = yield* formCluster(run);
   yield* setUp(run, modes);
   yield* readInitialState(run, run.clientNodes);
   const invariants = new Invariants(run);

@@ -34,7 +34,7 @@ interface Site {
   readonly world: World;
   readonly recorder: HistoryRecorder;
   readonly workload: Workload;
-  nemesis(): Pick<Nemesis, 'records' | 'isDisturbing' | 'soleIsolation'>;
+  nemesis(): Pick<Nemesis, 'records' | 'isDisturbing' | 'soleIsolation' | 'supervisor'>;
 }
 
 interface Failover extends NonNullable<Stuck['failover']> {
@@ -171,8 +171,14 @@ export class Progress implements ProgressWatch {
   }
 
   #openCalls(): readonly (readonly [HistoryEntry, HistoryEntry | undefined])[] {
-    const last = this.#site.nemesis().records.filter(({ kind }) => this.#dropping.has(kind));
-    const droppedNs = Math.max(-1, ...last.map(({ healVerified = Infinity }) => healVerified));
+    const { records, supervisor } = this.#site.nemesis();
+    const last = records.filter(({ kind }) => this.#dropping.has(kind));
+    // A crash drops the same calls as a kill.
+    const crash = this.#dropping.has('kill') ? supervisor.exits.at(-1) : undefined;
+    const droppedNs = Math.max(
+      crash?.restart === undefined ? -1 : crash.time,
+      ...last.map(({ healVerified = Infinity }) => healVerified),
+    );
     return [...this.#calls].filter(([{ time }]) => time > droppedNs);
   }
 

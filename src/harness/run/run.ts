@@ -14,14 +14,14 @@ import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { observerOf, type SessionJournal } from '../interfaces/observer.ts';
 import { asWorkload, type Runnable, type Searches } from '../interfaces/runnable.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import type { Remains, ServerExit, World } from '../interfaces/world.ts';
+import type { Remains, World } from '../interfaces/world.ts';
 import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import type { TimedOutput } from '../output/timed-output.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording/recording.ts';
 import { HarnessError } from '../support/harness-error.ts';
-import { collectExits, collectOutput } from '../world/shared/listeners.ts';
+import { collectOutput } from '../world/shared/listeners.ts';
 import { assertionNotes, type NoteAssertion } from './assertion-notes.ts';
 import type { ClientRunner } from './client-runner.ts';
 import { Progress } from './progress.ts';
@@ -53,8 +53,6 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   readonly progress: Progress | undefined;
   readonly nemesis: Nemesis;
   readonly events = new Map<number, TimedEvent[]>();
-  /** The nodes that have ended by themselves so far, in order. */
-  readonly exits: readonly ServerExit[];
   readonly unavailable: Unavailability[] = [];
   /** Why nodes that had exited could not be started after the faults. */
   readonly failedRestarts: string[] = [];
@@ -106,7 +104,6 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
     this.nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
     this.clientNodes = nodesTaking('clients', system, plan.cluster.nodes);
     this.recorder = recorder;
-    this.exits = collectExits(world);
     this.journal = observerOf(system, 'sessions')?.journal(() => world.nowNs());
     this.progress = progress;
     this.nemesis = new Nemesis({
@@ -277,10 +274,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
       files,
       faults: nemesis.records,
       unavailable: this.unavailable,
-      exits: this.exits.map((exit) => {
-        const excuse = nemesis.failedStarts.excuses.get(exit);
-        return excuse === undefined ? exit : { ...exit, excuse };
-      }),
+      exits: [...nemesis.supervisor.exits],
       ...(serviceEnds.length > 0 && { serviceEnds }),
       ...(serviceLogs !== undefined && serviceLogs.size > 0 && { serviceLogs }),
       logRecords,

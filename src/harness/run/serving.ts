@@ -22,14 +22,27 @@ export class NotServing extends EarlyEnd {
 /** Returns the modes of the nodes when they all serve. Throws NotServing if they do not in time. */
 export function* requireServing(run: Run, phase: Phase, nodes = run.nodes): Task<Modes> {
   const { plan, world, word } = run;
-  const isHopeless = (): boolean => phase === 'start' && run.exits.length > 0;
-  const serving = yield* run.waitFor(
-    `all ${word}s to serve`,
-    awaitServing(world, nodes, plan.final.timeoutMs, isHopeless, word),
-  );
+  const { supervisor } = run.nemesis;
+  const isHopeless = (): boolean => hopelessExit(run, phase) !== undefined;
+  function* wait(): Task<Serving> {
+    for (;;) {
+      const sinceNs = world.nowNs();
+      const serving = yield* awaitServing(world, nodes, plan.final.timeoutMs, isHopeless, word);
+      if (serving.isServing || phase === 'final' || isHopeless()) return serving;
+      // A node that has failed its first start gets the whole time for its second.
+      if (!nodes.some((node) => supervisor.hasEndedSince({ node }, sinceNs))) return serving;
+    }
+  }
+  const serving = yield* run.waitFor(`all ${word}s to serve`, wait());
   if (serving.isServing) return serving.modes;
   run.noteUnavailable(phase, ...describeOutage(run, phase, nodes, serving));
   throw new NotServing(serving.modes);
+}
+
+/** The exit of a node that will not serve, however long the run waits. */
+function hopelessExit({ nemesis }: Run, phase: Phase): ServerExit | undefined {
+  const { finalExit } = nemesis.supervisor;
+  return phase === 'start' || finalExit?.loopLength !== undefined ? finalExit : undefined;
 }
 
 /** Returns the clauses of the message. */
@@ -44,8 +57,13 @@ function describeOutage(
   // In a test file, "the ensemble" would read as a service that the nodes use.
   const isOfTestFile = usesLibrary(system);
   const who = isOfTestFile ? 'the nodes' : 'the ensemble';
-  const [exit] = run.exits;
-  if (phase === 'start' && exit !== undefined)
+  const exit = hopelessExit(run, phase);
+  if (exit?.loopLength !== undefined)
+    return [
+      `${word} ${exit.node} did not serve after everything was healed`,
+      ': it crashes in a loop',
+    ];
+  if (exit !== undefined)
     return [`${word} ${exit.node} ended while ${who} started`, `: ${describeExit(exit)}`];
 
   const healed = nodes.length === run.nodes.length ? 'everything' : 'all but one server';

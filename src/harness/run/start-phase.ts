@@ -9,8 +9,10 @@ import { asWorkload } from '../interfaces/runnable.ts';
 import { failureOf } from '../interfaces/world-error.ts';
 import { withinLimit } from '../nemesis/own-steps.ts';
 import { type Modes, SERVING_POLL_MS } from '../world/shared/ensemble.ts';
+import { withAlignedStarts } from './align-starts.ts';
 import { runAndDrop } from './client-runner.ts';
 import { type AnyRun, EarlyEnd, type Run } from './run.ts';
+import { requireServing } from './serving.ts';
 
 const SETUP_ATTEMPTS = 5;
 const SETUP_RETRY_MS = 1000;
@@ -40,14 +42,26 @@ export function* startNodes(run: AnyRun): Task {
   if (error !== undefined) throw cannotBegin(run, `the run cannot begin: ${error}`);
 }
 
+/** Returns the modes of the nodes when they all serve for the first time. */
+export function* formCluster(run: Run): Task<Modes> {
+  function* starting(): Task<Modes> {
+    yield* bootstrap(run);
+    return yield* requireServing(run, 'start');
+  }
+  const modes = yield* withAlignedStarts(run, starting());
+  run.nemesis.supervisor.allServe();
+  return modes;
+}
+
 /** Waits until all nodes accept connections, and lets the system form its cluster. */
-export function* bootstrap(run: Run): Task {
+function* bootstrap(run: Run): Task {
   const { plan, world, workload } = run;
+  const { supervisor } = run.nemesis;
   if (askedRolesOf(workload.system)?.bootstrap === undefined || plan.running !== undefined) return;
   function* repeat(): Task {
     const { machines } = world;
     assert('bootstrap' in machines, 'the machines can call bootstrap()', { kind: machines.kind });
-    while (!(yield* machines.bootstrap()) && run.exits.length === 0)
+    while (!(yield* machines.bootstrap()) && supervisor.finalExit === undefined)
       yield* sleep(world, SERVING_POLL_MS);
   }
   function* attempt(): Task<string | undefined> {
@@ -58,8 +72,8 @@ export function* bootstrap(run: Run): Task {
   const late = (): string =>
     `bootstrap() had not ended ${timeoutMs} ms after the start. It is called when each node accepts connections at one of its \`ports\``;
   const error = yield* run.waitFor('bootstrap()', withinLimit(world, timeoutMs, attempt(), late));
-  // If a node has exited, the wait for service reports that, with the node's output.
-  if (error !== undefined && run.exits.length === 0) throw cannotBegin(run, error);
+  // If a node cannot start, the wait for service reports that, with the node's output.
+  if (error !== undefined && supervisor.finalExit === undefined) throw cannotBegin(run, error);
 }
 
 export function* setUp(run: Run, modes: Modes): Task {

@@ -83,9 +83,10 @@ const cases = {
   leases: locking('holdInTurn'),
 };
 
-export function control({ test, module = 'app.mjs', app = {}, settings, image, script, members }) {
+export function control({ test, module = 'app.mjs', app = {}, settings, image, script, members, mayCrash }) {
   const system = defineSystem({
     module: `${import.meta.dirname}/${module}`,
+    mayCrash,
     environment: { CONTROL: JSON.stringify(app) },
     ...(settings && { uses: { db: postgres({ schema: 'CREATE TABLE ids AS SELECT 0 AS n', settings, ...(image && { image }) }) } }),
   });

@@ -6,6 +6,7 @@
  *   module     the file that each node runs, by default app.mjs
  *   app        the settings of app.mjs
  *   settings   those of a PostgreSQL server, if the module uses one
+ *   mayCrash   that of the system
  *   expected   the pattern of the verdict and its sentence. For the command line, the reasons follow
  *   argv       further options of `umpire test`, if the row needs the command line
  */
@@ -26,7 +27,72 @@ const stops = (fault) =>
   }));
 const killsAll = [{ fault: 'kill-all', forMs: 100 }];
 
+const crashRows = [
+  { title: 'a crash', expected: /^violation: Crash: \w+ 1 crashed at [\d.]+ s: .*out of luck/ },
+  { title: 'an allowed crash', mayCrash: true, expected: PASS },
+  { title: 'a crash that loses a write', app: { isLossy: true }, expected: LOST },
+  {
+    title: 'an allowed crash that loses a write',
+    mayCrash: true,
+    app: { isLossy: true },
+    expected: LOST,
+  },
+  {
+    title: 'an allowed crash in the final read',
+    mayCrash: true,
+    app: { lives: 0, crashesInRead: true },
+    expected: PASS,
+  },
+  {
+    title: 'allowed crashes, and starts that fail for some seconds',
+    mayCrash: true,
+    app: { failedStarts: 6 },
+    expected: PASS,
+  },
+  {
+    title: 'allowed crashes under the default faults',
+    mayCrash: true,
+    app: { lives: 1000 },
+    members: { pauseMs: 400 },
+    hasNoFaults: false,
+    timeLimitMs: 40_000,
+    expected: PASS,
+  },
+  ...[false, true].map((mayCrash) => ({
+    title: `a loop of crashes, with mayCrash: ${mayCrash}`,
+    mayCrash,
+    app: { failedStarts: 1000 },
+    expected: /^violation: Crash: .*stayed down after \d+ crashes in a row/,
+  })),
+].map((row) => ({ test: 'set', module: 'crashing.mjs', timeLimitMs: 3000, ...row }));
+
+const RACE = /^violation: Crash: .*while all nodes started at once.*already exists/;
+const firstStartRows = [
+  { title: 'first starts that race', expected: RACE },
+  { title: 'first starts that race, on real nodes', world: 'process', expected: RACE },
+  { title: 'first starts under a lock', app: { hasLock: true }, expected: PASS },
+  {
+    title: 'first starts that race, and may crash',
+    mayCrash: true,
+    expected: /^pass.*mayCrash allowed/s,
+  },
+  {
+    title: 'a start that fails also alone',
+    app: { table: 'idz' },
+    expected: /^harness-error: .*ended while the nodes started.*"idz"/,
+  },
+].map((row) => ({
+  test: 'ids',
+  module: 'first-start.mjs',
+  settings: {},
+  hasNoFaults: true,
+  timeLimitMs: 1000,
+  argv: ['--nodes', '3', '--shrink-budget', '0'],
+  ...row,
+}));
+
 const rows = [
+  ...crashRows,
   ...['in an operation', 'in the module', 'after the timeout', 'in a trial read'].map((where) => ({
     title: `a failed assertion ${where}`,
     test: `assertion ${where}`,
@@ -132,6 +198,17 @@ export const verdictRows = rows.map((row) => ({
 }));
 
 export const commandRows = [
+  ...firstStartRows,
+  ...[false, true].map((isLossy) => ({
+    title: `a real node may crash, and ${isLossy ? 'loses a write' : 'keeps its data'}`,
+    module: 'crashing.mjs',
+    world: 'process',
+    mayCrash: true,
+    app: { isLossy },
+    members: { catchUpMs: 1000 },
+    hasNoFaults: true,
+    expected: isLossy ? LOST : /^pass.*mayCrash allowed 1 crash.*out of luck/s,
+  })),
   {
     title: '--without leaves only faults that find no traffic',
     argv: ['--without', 'process,power,clock,shutdown'],
