@@ -73,6 +73,8 @@ export interface Orphan {
 export interface ServiceProgram extends ServiceTarget, HostAndPort {
   linkOf(node: number): ServiceLink & HostAndPort;
   failure(): string | undefined;
+  /** Present for real nodes. It holds new connections until each node has one, for at most `limitMs`. The returned function ends that. */
+  gather?(limitMs: number): () => void;
   /** The sessions that the server still keeps for nodes that have lost their power. */
   orphans?(): readonly Orphan[];
 }

@@ -66,25 +66,22 @@ function reasonOf({ code, reason, ending, lastWords }: ServerExit): string {
   return ending === processEnding(code) ? `last words: ${lastWords}` : reason;
 }
 
-/** `loop`: the last exit of the node, if it ended a loop of crashes. */
-function anomalyOf(exit: ServerExit, word: NodeWord, advice: string, loop?: ServerExit): Anomaly {
+function circumstanceOf({ restart, loopLength }: ServerExit, word: NodeWord): string {
+  if (loopLength !== undefined) return `, and stayed down after ${loopLength} crashes in a row`;
+  return restart === 'alone' ? `, while all ${word}s started at once` : '';
+}
+
+function anomalyOf(exit: ServerExit, word: NodeWord, advice: string): Anomaly {
   const who = exit.node === CLIENTS ? 'the process of the clients' : `${word} ${exit.node}`;
   const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
   const [error, ...stack] = reasonOf(exit).split(/\n(?=\s+at )/) as [string, ...string[]];
   const why = error.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS);
   const when = `at ${(exit.time / 1e9).toFixed(3)} s`;
-  const isRace = exit.restart === 'alone';
-  const during = isRace ? `, while all ${word}s started at once` : '';
-  const sequel =
-    loop === undefined ? '' : `, and stayed down after ${loop.loopLength} crashes in a row`;
+  const circumstance = circumstanceOf(exit, word);
+  const race = exit.restart === 'alone' ? RACE : '';
   return {
     kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-    ...inClauses(
-      `${who} ${how} ${when}${during}${sequel}`,
-      `: ${why}`,
-      placeIn(stack),
-      isRace ? RACE : advice,
-    ),
+    ...inClauses(`${who} ${how} ${when}${circumstance}`, `: ${why}`, placeIn(stack), race, advice),
     ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
     entries: [],
     time: exit.time,
@@ -102,7 +99,13 @@ export function checkServersLived(
     .filter(({ excuse, isAllowed }) => excuse === undefined && isAllowed !== true)
     .map((exit): Anomaly => {
       const loop = loops.find(({ node }) => node === exit.node);
-      const anomaly = anomalyOf(exit, word, adviceAt(exit.time, recording, kinds), loop);
+      const later = `. Later it stayed down after ${loop?.loopLength} crashes in a row`;
+      const advice = adviceAt(exit.time, recording, kinds);
+      const anomaly = anomalyOf(
+        exit,
+        word,
+        loop === undefined || loop === exit ? advice : later + advice,
+      );
       // A node that stays down may be the reason why data is missing.
       const isOvercome = exit.restart !== undefined && loops.length === 0;
       return isOvercome ? { ...anomaly, isOvercome } : anomaly;

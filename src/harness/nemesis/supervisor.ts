@@ -24,7 +24,7 @@ const SERVING_NS = 2e9;
 /** The delay of a restart doubles with each crash in a row, between these limits. */
 const MIN_DELAY_MS = 100;
 const MAX_DELAY_MS = 10_000;
-/** So many crashes in a row are a loop. A node that may crash gets half a minute, in which a lease of its last life can expire. */
+/** So many crashes in a row without a fault are a loop. A node that may crash gets half a minute, in which a lease of its last life can expire. */
 const LOOP_CRASHES: Readonly<Record<CrashPolicy, number>> = { reported: 4, allowed: 10 };
 /** After so many reported crashes, further faults are not worth their time. */
 const ENOUGH_CRASHES = 30;
@@ -60,6 +60,12 @@ interface Start {
   hasSucceeded: boolean;
 }
 
+/** The crashes of a node since it last served for `SERVING_NS`. */
+interface Streak {
+  all: number;
+  withoutFault: number;
+}
+
 const nodeOf = (place: object): number => Reflect.get(place, 'node') as number;
 
 export class Supervisor {
@@ -72,8 +78,7 @@ export class Supervisor {
   readonly #options: Options;
   /** By node: its newest start after the first, until the node has served or exited. */
   readonly #starts = new Map<number, Start>();
-  /** By node: the number of its crashes since it last served for `SERVING_NS`. */
-  readonly #streaks = new Map<number, number>();
+  readonly #streaks = new Map<number, Streak>();
   readonly #restartedNs = new Map<number, number>();
   #haveAllServed = false;
 
@@ -172,14 +177,15 @@ export class Supervisor {
       return { ...exit, restart: 'alone', ...permission };
     }
 
-    const streak = (this.#streaks.get(node) ?? 0) + 1;
+    const streak = this.#streaks.get(node) ?? { all: 0, withoutFault: 0 };
     this.#streaks.set(node, streak);
-    const isCalm = this.#faultsSince(start?.timeNs ?? exit.time).length === 0;
-    if (streak >= LOOP_CRASHES[crashes] && isCalm) {
+    streak.all++;
+    if (this.#faultsSince(start?.timeNs ?? exit.time).length === 0) streak.withoutFault++;
+    if (streak.withoutFault >= LOOP_CRASHES[crashes]) {
       this.#holdDown(exit);
-      return this.#giveUp({ ...exit, loopLength: streak });
+      return this.#giveUp({ ...exit, loopLength: streak.all });
     }
-    const delayMs = Math.min(MAX_DELAY_MS, MIN_DELAY_MS * 2 ** (streak - 1));
+    const delayMs = Math.min(MAX_DELAY_MS, MIN_DELAY_MS * 2 ** (streak.all - 1));
     this.#restartAfter(sleep(world, delayMs), exit);
     return { ...exit, restart: 'delayed', ...permission };
   }

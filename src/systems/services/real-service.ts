@@ -29,6 +29,7 @@ import { awaitServing } from '../../harness/world/shared/ensemble.ts';
 import { collectExits, collectOutput } from '../../harness/world/shared/listeners.ts';
 import { makeImageWorld } from '../../jobs/test-file/image-world.ts';
 import { type Login, type Protocol, readerOf, type ServiceDescription } from './description.ts';
+import { Gathering } from './gathering.ts';
 import { endAtNextProbe } from './keep-alive.ts';
 
 const START_MS = 120_000;
@@ -79,6 +80,7 @@ export async function startService(
   const proxies: LinkProxy[] = [];
   const links: (ServiceLink & HostAndPort)[] = [];
   const users = new Set<number>();
+  let gathering: Gathering | undefined;
   const { keptIn, name } = run;
   const filesFolder = keptIn === undefined ? undefined : makeTemporaryFolder('umpire-service-');
   const watchdog = filesFolder === undefined ? undefined : new Watchdog(filesFolder);
@@ -96,6 +98,7 @@ export async function startService(
   };
   const stop = async (): Promise<void> => {
     for (const proxy of proxies) proxy.close();
+    gathering?.end();
     // This fails for a server that never started. The world kills the server anyway, and reports if it cannot.
     await promised(failureOf(world.inject({ action: 'kill', node: 1, graceMs: STOP_MS })));
     try {
@@ -124,6 +127,7 @@ export async function startService(
     world.machines.disks.beginWorkload();
     for (let node = 1; node <= run.cluster.nodes; node++) {
       const follow = (): Follower => {
+        gathering?.connects(node);
         const own = follower(description.protocol, node, run, (holdsLocks) => {
           users.add(node);
           withLocks[holdsLocks ? 'add' : 'delete'](own);
@@ -138,6 +142,10 @@ export async function startService(
       ...server,
       linkOf: (node) => links[node - 1] as ServiceLink & HostAndPort,
       users: (done) => done([...users]),
+      gather(limitMs): () => void {
+        gathering = new Gathering(proxies, limitMs);
+        return () => gathering?.end();
+      },
       change(change, done): void {
         const injection = { ...change, node: 1, ...('graceMs' in change && { isForced: true }) };
         perform(failureOf(world.inject(injection)), (error) => {

@@ -26,5 +26,7 @@ test('a test file can replace a module', async () => {
 
 test('a server that gives up is quoted with its reason, and not with its advice', async () => {
   const { sentence } = await resultOf('quits');
-  expect(sentence).toMatch(/^Crash: server 1 ended by itself .*last words: the journal has a gap$/);
+  expect(sentence).toMatch(
+    /^Crash: server 1 ended by itself .*last words: the journal has a gap(\. Later it stayed down.*)?$/,
+  );
 });

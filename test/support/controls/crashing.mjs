@@ -1,7 +1,7 @@
-// A module that keeps a set in a flushed file, and crashes as its settings say. Its first life ends at the tenth write.
+// A module that keeps a set in a flushed file, and crashes as its settings say. By default only its first life ends, at the tenth write.
 import { appendFileSync, existsSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 
-const { lives = 1, isLossy, failedStarts = 0, crashesInRead } = JSON.parse(process.env.CONTROL);
+const { lives = 1, lastCall = 10, isLossy, failedStarts = 0, crashesInRead } = JSON.parse(process.env.CONTROL);
 appendFileSync('data/starts', '.');
 const life = readFileSync('data/starts').length;
 if (life > 1 && life <= 1 + failedStarts) throw new Error('the lock is held');
@@ -17,7 +17,7 @@ function crash() {
 }
 
 export function add(row) {
-  if (++calls === 10 && life <= lives) return crash();
+  if (++calls === lastCall && life <= lives) return crash();
   if (calls === 9 && life === 1 && isLossy) return;
   appendFileSync(file, `<${row}>`);
   fsyncSync(file);

@@ -52,7 +52,7 @@ const crashRows = [
   {
     title: 'allowed crashes under the default faults',
     mayCrash: true,
-    app: { lives: 1000 },
+    app: { lives: 1000, lastCall: 40 },
     members: { pauseMs: 400 },
     hasNoFaults: false,
     timeLimitMs: 40_000,
@@ -69,7 +69,12 @@ const crashRows = [
 const RACE = /^violation: Crash: .*while all nodes started at once.*already exists/;
 const firstStartRows = [
   { title: 'first starts that race', expected: RACE },
-  { title: 'first starts that race, on real nodes', world: 'process', expected: RACE },
+  {
+    title: 'first starts that race, on real nodes',
+    world: 'process',
+    app: { gapMs: 3000 },
+    expected: RACE,
+  },
   { title: 'first starts under a lock', app: { hasLock: true }, expected: PASS },
   {
     title: 'first starts that race, and may crash',
