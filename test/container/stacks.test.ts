@@ -22,12 +22,16 @@ afterAll(() => void (image && docker('rmi', image)));
 async function databaseImage(): Promise<string> {
   image ??= await packHostBase(sandbox.engine.docker, {
     name: `test-${randomUUID()}`,
-    needed: ['sh', 'rm', 'locale', 'redis-server', 'redis-check-aof'],
+    needed: ['sh', 'rm', 'sed', 'locale', 'redis-server', 'redis-check-aof'],
     wanted: [],
     trees: [
-      ...['bin/postgres', 'bin/initdb', 'lib/plpgsql.so', 'lib/dict_snowball.so'].map(
-        (file) => `/usr/lib/postgresql/*/${file}`,
-      ),
+      ...[
+        'bin/postgres',
+        'bin/initdb',
+        'bin/pg_dump*',
+        'lib/plpgsql.so',
+        'lib/dict_snowball.so',
+      ].map((file) => `/usr/lib/postgresql/*/${file}`),
       ...['/usr/share/postgresql', '/usr/share/zoneinfo/Etc', '/etc/passwd'],
     ],
   });
@@ -40,6 +44,17 @@ test('PostgreSQL and Redis run from an image, and come back after their faults',
   });
   expect(output).toContain('✓ PASS');
   expect(verified().map(({ kind }) => kind)).toEqual(['db-power-loss', 'queue-kill']);
+});
+
+test('a migration is dumped inside of the image', async () => {
+  const row = {
+    ...{ test: 'ids', module: 'first-start.mjs', app: { table: 'pets' }, settings: {} },
+    ...{ world: 'process', hasNoFaults: true, timeLimitMs: 1000, argv: ['--nodes', '1'] },
+    migrate: ['psql', '-c', 'CREATE TABLE pets (name TEXT)'],
+    image: await databaseImage(),
+  };
+  const { verdict, sentence } = await runRow(row, newFolder());
+  expect(verdict, sentence).toBe('pass');
 });
 
 test.for(lockRows.slice(0, 2))('with an image, $title', async (row) => {

@@ -70,9 +70,13 @@ test('a command runs once for all runs and worlds, and again after a file has ch
   expect(await run('process')).toContain('PASS');
   expect(migrations()).toBe(1);
 
+  write('notes.txt', 'The rows get other times, but the dump stays.');
+  expect(await run('simulation')).toContain('PASS');
+  expect([migrations(), traceHash()]).toEqual([2, first]);
+
   write('store/1.sql', TABLE.replace('500', '400'));
   expect(await run('simulation')).toMatch(/VIOLATION.*401/s);
-  expect(migrations()).toBe(2);
+  expect(migrations()).toBe(3);
 }, 180_000);
 
 test('a function gets the address of the server', async () => {

@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, utimesSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, utimesSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { messageOf } from '../../base/thrown.ts';
@@ -30,8 +30,10 @@ export type Migration = string | readonly string[] | ((target: MigrationTarget) 
 
 const KEPT_NAME = 'migration';
 /** Each change of a project adds a dump to the cache. */
-const MAX_KEPT = 50;
+const MAX_KEPT = 100;
 const OUTPUT_CHARACTERS = 4000;
+/** A timestamp with an optional offset, or milliseconds since 1970. */
+const TIME = /\b(?:\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?(?:[+-]\d\d(?::\d\d)?)?|\d{13})/g;
 const HAS_EFFECT = /^CREATE (?!ROLE postgres;)/m;
 
 async function runCommand(
@@ -98,6 +100,15 @@ async function migratedDump(
   }
 }
 
+/** Replaces the times from `sinceMs` until now, such as those in a table of applied migrations. */
+function withoutOwnTimes(dump: string, sinceMs: number): string {
+  const untilMs = Date.now();
+  return dump.replace(TIME, (text) => {
+    const readings = [Number(text), Date.parse(text), Date.parse(`${text}Z`)];
+    return readings.some((ms) => ms >= sinceMs && ms <= untilMs) ? 'now' : text;
+  });
+}
+
 function inputsOf(
   migration: Migration,
   folder: string,
@@ -143,8 +154,14 @@ export async function keptMigration(
   }
   removeOldest(KEPT_NAME, MAX_KEPT);
   try {
+    const startMs = Date.now();
     const dump = await migratedDump(migration, folder, description);
-    return keptFile(KEPT_NAME, inputs, (draft) => writeFileSync(draft, dump, { mode: 0o600 }));
+    // Most changes of a project leave its migration alone. The earlier dump then stays, so that stored runs still repeat exactly.
+    const first = keptFile(KEPT_NAME, [name, withoutOwnTimes(dump, startMs)], (draft) =>
+      writeFileSync(draft, dump, { mode: 0o600 }),
+    );
+    utimesSync(first, new Date(), new Date());
+    return keptFile(KEPT_NAME, inputs, (draft) => copyFileSync(first, draft));
   } catch (error) {
     throw new HarnessError(
       'migration-failed',

@@ -83,12 +83,12 @@ const cases = {
   leases: locking('holdInTurn'),
 };
 
-export function control({ test, module = 'app.mjs', app = {}, settings, image, script, members, mayCrash }) {
+export function control({ test, module = 'app.mjs', app = {}, settings, image, script, members, mayCrash, migrate }) {
   const system = defineSystem({
     module: `${import.meta.dirname}/${module}`,
     mayCrash,
     environment: { CONTROL: JSON.stringify(app) },
-    ...(settings && { uses: { db: postgres({ schema: 'CREATE TABLE ids AS SELECT 0 AS n', settings, ...(image && { image }) }) } }),
+    ...(settings && { uses: { db: postgres({ schema: 'CREATE TABLE ids AS SELECT 0 AS n', settings, migrate, ...(image && { image }) }) } }),
   });
   return defineWorkload(system, { name: 'case', pauseMs: 100, ...cases[test], ...(script && { script }), ...members });
 }
