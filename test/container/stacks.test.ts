@@ -28,7 +28,8 @@ async function databaseImage(): Promise<string> {
       ...[
         'bin/postgres',
         'bin/initdb',
-        'bin/pg_dump*',
+        'bin/pg_dump',
+        'bin/pg_dumpall',
         'lib/plpgsql.so',
         'lib/dict_snowball.so',
       ].map((file) => `/usr/lib/postgresql/*/${file}`),
