@@ -46,7 +46,7 @@ function* awaitOperations(run: Run, rule: FirstCalls): Task<string | undefined> 
   for (;;) {
     // The problem is recorded, such as a TypeError of an operation. Such a run can no longer have another verdict.
     if (run.hasProblem) return 'the run ended before its first fault';
-    if (run.exits.length > 0 || nemesis.isDecided) return undefined;
+    if (nemesis.supervisor.exits.length > 0 || nemesis.isDecided) return undefined;
     const waitedMs = (world.nowNs() - startNs) / 1e6;
     const open = [...plannedKinds(plan)]
       .map((f) => recorder.entries.filter((one) => one.f === f && one.process !== 'nemesis'))

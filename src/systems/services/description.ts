@@ -1,8 +1,8 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
 import { randomBytes } from 'node:crypto';
-import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type { Write } from '../../harness/interfaces/breaks.ts';
+import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type {
   HostAndPort,
   Orphan,
