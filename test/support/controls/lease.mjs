@@ -15,7 +15,7 @@ async function tick() {
 
 export function start({ db }) {
   redis = new Redis(db.url, { commandTimeout: 1000 }).on('error', () => {});
-  setInterval(() => tick().catch(() => {}), 500);
+  setInterval(() => void tick().catch(() => {}), 500);
 }
 
 export const ping = () => redis.ping();

@@ -41,11 +41,12 @@ async function route(request) {
   return [404, 'no such path'];
 }
 
-createServer(async (request, response) => {
+async function respond(request, response) {
   const failure = BUG === 'blames the client' ? 400 : 500;
   const [status, body = null] = await route(request).catch((error) => [failure, error.message]);
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
-}).listen(Number(PORT), HOST);
+}
+createServer((request, response) => void respond(request, response)).listen(Number(PORT), HOST);
 
 const skipped = BUG === 'skips a job' ? 'AND id <> 7' : '';
-setInterval(() => pool.query(`UPDATE orders SET shipped = true WHERE NOT shipped ${skipped}`).catch(() => {}), 700);
+setInterval(() => void pool.query(`UPDATE orders SET shipped = true WHERE NOT shipped ${skipped}`).catch(() => {}), 700);

@@ -11,7 +11,7 @@ const { errorOf } = defineSystem({ command: 'app' }).client;
 /** Responds with each of `replies` in turn, and then with the last one. `seen` has the requests. */
 async function serve(...replies) {
   const seen = [];
-  const server = createServer(async (request, response) => {
+  async function respond(request, response) {
     const { method, headers } = request;
     const { status = 200, body, ...own } = replies[seen.length] ?? replies.at(-1);
     seen.push({ method, headers });
@@ -19,7 +19,8 @@ async function serve(...replies) {
     if (status === 'reset') return void request.socket.destroy();
     response.writeHead(status, { 'content-type': 'application/json', ...own });
     response.end(JSON.stringify(body));
-  });
+  }
+  const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const close = () => server.close().closeAllConnections();
   onTestFinished(close);
