@@ -53,7 +53,7 @@ import { isFailedAssertion, runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
 import type { HttpClient, NodeHttpClient } from './http-client.ts';
 import { type HttpWorkloadDefinition, withoutRequests } from './http-requests.ts';
-import { type InvariantDefinition, invariantCheckers } from './invariants.ts';
+import { type InvariantDefinition, invariantCheckers, NO_INVARIANT } from './invariants.ts';
 import { type DefinedSystem, type OpaqueWorkload, systemIn } from './opaque.ts';
 import { forbidBroken, thrownAssertion, withAssertions } from './own-assertions.ts';
 import { watchCalls } from './partly-done.ts';
@@ -264,7 +264,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     'name',
     'draw',
     ...(forwards ? [] : ['operations' as const]),
-    ...(Object.keys(definition.invariants ?? {}).length > 0 ? [] : ['check' as const]),
+    ...(definition.invariants !== undefined ? [] : ['check' as const]),
   ]);
   refuseUnknownMembers(`the workload ${name}`, definition, members);
   const { timeoutMs, catchUpMs, settleMs, progressMs, mayHang, mustReach, pipeline } = definition;
@@ -444,7 +444,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
           mistakesIn: (history) => mistakesIn(history, one, mayBeRead),
         }),
       ),
-      ...ofInvariants,
+      ...(checks.length + ofInvariants.length === 0 ? [NO_INVARIANT] : ofInvariants),
     ],
     goals,
   };

@@ -67,6 +67,22 @@ function invariantOf(
   return { name, kind: KINDS[member], sql, database, concerns, withinMs };
 }
 
+/** A test that `umpire init` has just written can run, which shows that the application starts. It cannot pass. */
+export const NO_INVARIANT: WorkloadChecker = {
+  name: 'invariants',
+  promise: 'the workload has an invariant',
+  check: () => [
+    {
+      checker: 'invariants',
+      verdict: 'not-exercised',
+      looked: 0,
+      items: 'invariants',
+      summary: 'this test checks no data yet: add a query to its `invariants`',
+      anomalies: [],
+    },
+  ],
+};
+
 export function invariantCheckers(
   definitions: Readonly<Record<string, InvariantDefinition>>,
   setting: InvariantSetting,

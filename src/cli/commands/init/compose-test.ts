@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { inspect } from 'node:util';
 import { projectRoot } from '../../../build/installation.ts';
+import { whyNotUsable } from '../../../build/optional-packages.ts';
 import {
   type ComposeFile,
   type ComposeService,
@@ -13,6 +14,8 @@ import {
 } from '../../../harness/world/container/compose/compose-file.ts';
 import { mountOf } from '../../../harness/world/container/compose/host-paths.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
+import { databaseKindOf } from '../../../systems/services/compose-recognition.ts';
+import { applicationTest, type ProjectTest } from './application-test.ts';
 
 type Named = readonly [name: string, service: ComposeService];
 
@@ -40,23 +43,33 @@ function rankOf(group: readonly Named[], all: readonly Named[]): number[] {
     services.map((one) => [one.depends_on, one.environment, one.command]),
   );
   const mounts = services.flatMap(({ volumes = [] }) => volumes.map(mountOf));
+  const used = all.filter((one) => !group.includes(one) && words.split(/[^\w.-]/).includes(one[0]));
+  const hasPort = services.some((one) => firstPortOf(one) !== undefined);
+  // A replica or a sentinel of a database has its image, and is no application.
+  const isApplication = used.some(
+    ([, other]) =>
+      databaseKindOf(other) !== undefined &&
+      services.every((one) => one.build !== undefined || one.image !== other.image),
+  );
   return [
     !group.some(([name, { image = '' }]) => IN_FRONT.test(`${name} ${image.split(':')[0]}`)),
-    group.length,
-    services.some((one) => firstPortOf(one) !== undefined),
+    isApplication && hasPort,
+    isApplication,
+    services.reduce((sum, one) => sum + replicasOf(one), 0),
+    hasPort,
     services.some(({ build }) => build),
     mounts.some(({ read_only }) => read_only !== true),
     // Of two clusters, such as Kafka and its ZooKeeper, the one that uses the other is tested.
-    all.some((one) => !group.includes(one) && words.split(/[^\w.-]/).includes(one[0])),
+    used.length > 0,
   ].map(Number);
 }
 
-/** The nodes are the largest group of replicas that is no proxy. Among equals, the user's own and stateful programs come first. */
+/** The nodes are the application of a database, or else the largest group of replicas that is no proxy. Among equals, the user's own and stateful programs come first. */
 export function chooseNodes(file: ComposeFile): readonly string[] | undefined {
   const all = Object.entries(file.services);
   const fit = all.filter(
     ([name, service]) =>
-      !isJob(file, name) && service.network_mode === undefined && replicasOf(service) === 1,
+      !isJob(file, name) && service.network_mode === undefined && replicasOf(service) > 0,
   );
   const candidates = fit.length > 0 ? fit : all;
   const groups = candidates
@@ -68,11 +81,17 @@ export function chooseNodes(file: ComposeFile): readonly string[] | undefined {
   return groups[0]?.group.map(([name]) => name);
 }
 
-export async function composeTest(path: string): Promise<{
-  readonly nodes: readonly string[];
-  readonly text: string;
-  readonly hasPorts: boolean;
-}> {
+/** The nodes of a file without a database may speak any protocol, so this test only opens connections. */
+const connectingTest = (system: readonly string[]): string =>
+  readFileSync(join(projectRoot, 'examples/stacks/compose/starter.ts'), 'utf8').replace(
+    /compose: '[^\]]*\],/,
+    () => system.join('\n  '),
+  );
+
+/** `isBuilt`: the file builds the nodes from the project's own sources. */
+export async function composeTest(
+  path: string,
+): Promise<ProjectTest & { readonly isBuilt: boolean }> {
   const file = await readComposeFile(path);
   const nodes = chooseNodes(file);
   if (nodes === undefined)
@@ -81,15 +100,29 @@ export async function composeTest(path: string): Promise<{
       what: `${path} has no services.`,
       next: 'Add one.',
     });
-  const hasPorts = nodes.every((name) => firstPortOf(file.services[name] ?? {}) !== undefined);
-  const ports = hasPorts
-    ? ''
-    : '\n  ports: { client: 8000 }, // Correct this: the Compose file names no port.';
-  const text = readFileSync(join(projectRoot, 'examples/stacks/compose/starter.ts'), 'utf8')
-    .replace("'compose.yaml'", () => inspect(basename(path)))
-    .replace(
-      /nodes: \[.*/,
-      () => `nodes: [${nodes.map((name) => inspect(name)).join(', ')}],${ports}`,
-    );
-  return { nodes, text, hasPorts };
+  const services = nodes.map((name) => file.services[name] as ComposeService);
+  const system = [
+    `compose: ${inspect(basename(path))},`,
+    '// These get the clients and the faults. Other services run beside them.',
+    `nodes: [${nodes.map((name) => inspect(name)).join(', ')}],`,
+  ];
+  const steps: string[] = [];
+  if (services.some((one) => firstPortOf(one) === undefined)) {
+    system.push('ports: { client: 8000 }, // Correct this: the Compose file names no port.');
+    steps.push('correct `ports` in the test file: the Compose file names none for these nodes');
+  }
+  const unusable = whyNotUsable(['dockerode', 'testcontainers']);
+  if (unusable !== undefined) steps.push(unusable.remedy);
+  const databases = Object.entries(file.services).filter(
+    ([name, one]) => !nodes.includes(name) && !isJob(file, name) && databaseKindOf(one),
+  );
+  const hasPostgres = databases.some(([, one]) => databaseKindOf(one) === 'postgres');
+  const names = databases.map(([name]) => name).join(', ');
+  return {
+    text:
+      names === '' ? connectingTest(system) : applicationTest({ system, imports: [], hasPostgres }),
+    found: `the nodes are ${nodes.join(', ')}${names && `, with their data in ${names}`}`,
+    steps,
+    isBuilt: services.some(({ build }) => build !== undefined),
+  };
 }

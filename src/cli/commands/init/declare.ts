@@ -5,8 +5,14 @@ import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 
 export function declareInit(program: Command, act: Act): void {
   output(program.command('init'))
-    .description('write a file to start from, with a small module that it tests')
-    .argument('[file]', 'where to write it, or a Compose file to write it for', DEFAULT_SYSTEM_FILE)
+    .description(
+      'write a test file for the application in this folder, or an example if there is none',
+    )
+    .argument(
+      '[file]',
+      'where to write it, or a Compose file or package.json to write it for',
+      DEFAULT_SYSTEM_FILE,
+    )
     .action((file: string, options: OutputOptions) =>
       act(async (shell) => (await import('./init-command.ts')).initCommand(file, shell), options),
     );

@@ -1,16 +1,17 @@
-/** `umpire init`: a file to start from, with a small module that it tests. */
+/** `umpire init`: a test file for the project in a folder, or an example with a small module. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { transform } from 'sucrase';
 import { messageOf } from '../../../base/thrown.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
-import { whyNotUsable } from '../../../build/optional-packages.ts';
 import { shellWord } from '../../../harness/support/shell-word.ts';
 import { EnvironmentError, UsageError } from '../../../jobs/summary/errors.ts';
 import { shownPath } from '../../../jobs/summary/host.ts';
 import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';
+import type { ProjectTest } from './application-test.ts';
+import { testOfFile, testOfProjectAround } from './find-project.ts';
 
 const EXAMPLE = join(projectRoot, 'examples/ids');
 const MODULE = 'ids.ts';
@@ -24,33 +25,28 @@ function requireNew(file: string, next: string): void {
   });
 }
 
-async function initForCompose(compose: string, shell: Shell): Promise<number> {
-  const path = join(dirname(compose), DEFAULT_SYSTEM_FILE);
-  requireNew(path, 'Rename it, and run the command again.');
-  const { nodes, text, hasPorts } = await (await import('./compose-test.ts')).composeTest(compose);
+function writeForProject(path: string, { text, found, steps }: ProjectTest, shell: Shell): number {
   write(path, text);
   shell.print(
-    `wrote   ${path}: the nodes are ${nodes.join(', ')}. It checks no data, and so does not pass, until you add your operations.`,
+    `wrote   ${path}: ${found}. It checks no data, and so does not pass, until you add your operations and what must be true.`,
   );
-  const steps = [
-    ...(hasPorts
-      ? []
-      : [`correct \`ports\` in ${path}: the Compose file names none for these nodes`]),
-    whyNotUsable(['dockerode', 'testcontainers'])?.remedy ?? [],
-    commandLine('test', shellWord(shownPath(path))),
-  ];
-  shell.print(`next    ${steps.flat().join('\n        ')}`);
+  const all = [...steps, commandLine('test', shellWord(shownPath(path)))];
+  shell.print(`next    ${all.join('\n        ')}`);
   shell.printJson({ files: [path] });
   return 0;
 }
 
 export async function initCommand(path: string, shell: Shell): Promise<number> {
-  if (/\.ya?ml$/.test(path)) return await initForCompose(path, shell);
+  if (/\.ya?ml$/.test(path) || basename(path) === 'package.json') {
+    const testFile = join(dirname(path), DEFAULT_SYSTEM_FILE);
+    requireNew(testFile, 'Rename it, and run the command again.');
+    return writeForProject(testFile, await testOfFile(path), shell);
+  }
   const isPlain = path.endsWith('js');
   const name = isPlain ? 'ids.mjs' : MODULE;
   const module = join(dirname(path), name);
-  for (const file of [path, module])
-    requireNew(file, `Name another file: ${commandLine('init', 'my-system/umpire.ts')}`);
+  const advice = `Name another file: ${commandLine('init', 'my-system/umpire.ts')}`;
+  requireNew(path, advice);
   const why = whyUnfit(path, name);
   if (why !== undefined) {
     throw new UsageError({
@@ -60,6 +56,9 @@ export async function initCommand(path: string, shell: Shell): Promise<number> {
       next: `Name another file: ${commandLine('init', shellWord(join(dirname(path), path.endsWith('js') ? 'umpire.mjs' : 'umpire.ts')))}`,
     });
   }
+  const ofProject = await testOfProjectAround(path);
+  if (ofProject !== undefined) return writeForProject(path, ofProject, shell);
+  requireNew(module, advice);
   const textOf = (file: string): string => {
     const typed = readFileSync(join(EXAMPLE, file), 'utf8');
     return isPlain ? withoutTypes(typed).replace(`./${MODULE}`, `./${name}`) : typed;

@@ -61,7 +61,7 @@ test.each([
   [{ operations: { buy() {} } }, /buy in both/],
   [{ login: { url: '/login' } }, /login .* unknown property `url`/],
   [{ reads: ['lst'] }, /reads .* names the operation "lst"/],
-  [{ invariants: {} }, /has no `check`/],
+  [{ invariants: undefined }, /has no `check`/],
   [{ invariants: { rule: 'SELECT 1' } }, /"rule" .* must be an object/],
   [{ invariants: { rule: { alwaysEmpty: 'a', exactlyOnce: 'b' } } }, /exactly one query/],
   [{ invariants: { rule: { exactlyOnce: 'a', of: 'by' } } }, /names the operation "by"/],

@@ -188,6 +188,22 @@ test.each([
      app: {build: {context: .}, expose: [1], depends_on: {migrate: {condition: service_completed_successfully}}}`,
     'app',
   ],
+  [
+    `db: {image: postgres, expose: [1], volumes: ["v:/v"]},
+     api: {image: shop, expose: [1], depends_on: {db: {}}, deploy: {replicas: 2}},
+     worker: {image: shop, command: work, depends_on: {db: {}}, deploy: {replicas: 4}}`,
+    'api',
+  ],
+  [
+    `r1: {image: redis, expose: [1]}, r2: {image: redis, expose: [1]},
+     app: {image: shop, environment: {URL: "redis://r1"}}`,
+    'app',
+  ],
+  [
+    `r1: {image: redis}, r2: {image: redis},
+     watch: {image: redis, command: redis-sentinel conf, depends_on: {r1: {}}}`,
+    'r1 r2',
+  ],
 ])('init chooses the nodes of {%s}', (services, nodes) => {
   expect(chooseNodes({ services: parse(`{${services}}`) }).join(' ')).toBe(nodes);
 });

@@ -1,0 +1,129 @@
+/** The test file that `umpire init` writes for the application of a `package.json`. */
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { inspect } from 'node:util';
+import { z } from 'zod';
+import { messageOf } from '../../../base/thrown.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { applicationTest, type ProjectTest } from './application-test.ts';
+
+const texts = z.record(z.string(), z.string()).default({});
+const manifestSchema = z.object({
+  main: z.string().catch('index.js'),
+  scripts: texts,
+  dependencies: texts,
+  devDependencies: texts,
+});
+type Manifest = z.infer<typeof manifestSchema>;
+
+const POSTGRES_PACKAGE =
+  /^(pg|postgres|pg-promise|pg-boss|slonik|graphile-worker|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/;
+const REDIS_PACKAGE =
+  /^(redis|ioredis|iovalkey|bull|bullmq|bee-queue|@redis\/client|@keyv\/redis)$/;
+/** Names that mean "apply all migrations", the most specific first. Other scripts may undo one, or name a real server. */
+const MIGRATION_SCRIPTS = [
+  'db:migrate:deploy',
+  'migrate:deploy',
+  'db:deploy',
+  'migrate:latest',
+  'migrate:up',
+  'migration:run',
+  'db:migrate',
+  'migrate',
+];
+/** Umpire sets these for each node, so the script's values must not replace them. */
+const OWN_VARIABLES = ['HOST', 'PORT', 'DATABASE_URL', 'REDIS_URL'];
+const PLAIN_WORDS = /^[\w\s./:=@,+-]+$/;
+
+function readManifest(path: string): Manifest {
+  try {
+    return manifestSchema.parse(JSON.parse(new TextDecoder().decode(readFileSync(path))));
+  } catch (error) {
+    throw new UsageError({
+      code: 'package-unreadable',
+      what: `${path} cannot be read.`,
+      why: error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error),
+      next: 'Correct it.',
+    });
+  }
+}
+
+interface Start {
+  readonly command: string;
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Returns the script as `node FILE` if it does nothing else, because only that can be simulated. */
+function nodeCommandOf(
+  manifest: Manifest,
+  name: string,
+  seen: readonly string[],
+): Start | undefined {
+  const { scripts, main } = manifest;
+  const script = scripts[name] ?? '';
+  if (seen.includes(name) || `pre${name}` in scripts || !PLAIN_WORDS.test(script)) return undefined;
+  const words = script.trim().split(/\s+/);
+  if (words[0] === 'cross-env') words.shift();
+  const environment: Record<string, string> = {};
+  while (/^\w+=/.test(words[0] ?? '')) {
+    const [variable = '', ...value] = (words.shift() as string).split('=');
+    if (!OWN_VARIABLES.includes(variable)) environment[variable] = value.join('=');
+  }
+  const command = words.join(' ');
+  if (words[0] === 'node')
+    return { command: /^node \.\/?$/.test(command) ? `node ${main}` : command, environment };
+  const next = /^(?:npm run|pnpm(?: run)?|yarn(?: run)?) (\S+)$/.exec(command)?.[1];
+  const start = next === undefined ? undefined : nodeCommandOf(manifest, next, [...seen, name]);
+  return start && { ...start, environment: { ...environment, ...start.environment } };
+}
+
+/** Prisma brings its own driver, so only its schema names the database. */
+function hasPrismaOnPostgres(folder: string): boolean {
+  const schema = join(folder, 'prisma/schema.prisma');
+  return existsSync(schema) && /provider\s*=\s*"postgres(ql)?"/.test(readFileSync(schema, 'utf8'));
+}
+
+function migrationOf({ scripts }: Manifest, folder: string): string | undefined {
+  if (existsSync(join(folder, 'prisma/migrations'))) return 'npx prisma migrate deploy';
+  const script = MIGRATION_SCRIPTS.find((name) => name in scripts);
+  return script && `npm run ${script}`;
+}
+
+/** Returns undefined if the package has no start script, and so is no application. */
+export function packageTest(path: string): ProjectTest | undefined {
+  const manifest = readManifest(path);
+  if (manifest.scripts.start === undefined) return undefined;
+  const folder = dirname(path);
+  const { command = 'npm start', environment = {} } = nodeCommandOf(manifest, 'start', []) ?? {};
+  const packages = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies });
+  const hasPostgres =
+    packages.some((name) => POSTGRES_PACKAGE.test(name)) || hasPrismaOnPostgres(folder);
+  const migrate = hasPostgres ? migrationOf(manifest, folder) : undefined;
+  const imports: string[] = [];
+  const uses: string[] = [];
+  const found = [`the nodes run \`${command}\``];
+  if (hasPostgres) {
+    imports.push('postgres');
+    uses.push(`db: postgres(${migrate === undefined ? '' : `{ migrate: ${inspect(migrate)} }`})`);
+    found.push(`with PostgreSQL (${migrate ? `\`${migrate}\`` : 'no migration script found'})`);
+  }
+  if (packages.some((name) => REDIS_PACKAGE.test(name))) {
+    imports.push('redis');
+    uses.push('redis: redis()');
+    found.push('with Redis');
+  }
+  const system = [`command: ${inspect(command)},`];
+  if (Object.keys(environment).length > 0)
+    system.push(`environment: ${inspect(environment, { breakLength: Infinity })},`);
+  if (uses.length > 0) system.push(`uses: { ${uses.join(', ')} },`);
+  const variables = imports.map((name) => (name === 'redis' ? 'REDIS_URL' : 'DATABASE_URL'));
+  const steps = [
+    `check that the application reads ${['PORT', ...variables].join(', ')} from its environment, and uses no real service`,
+    ...('build' in manifest.scripts ? ['npm run build'] : []),
+  ];
+  return {
+    text: applicationTest({ system, imports, hasPostgres }),
+    found: found.join(', '),
+    steps,
+  };
+}
