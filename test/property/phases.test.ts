@@ -4,14 +4,14 @@ import { expect, test } from 'vitest';
 import { defineSystem, defineWorkload } from '../../src/api/harness.ts';
 import { postgres, redis, zookeeper } from '../../src/api/services.ts';
 import { parseRunOptions } from '../../src/cli/shared/run-options.ts';
-import { withComposeFaults } from '../../src/harness/define/compose-faults.ts';
+import { withComposeFile } from '../../src/harness/define/compose-faults.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { faultKindsOf } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 
 const open = (): void => {};
 const using = (uses) => defineSystem({ name: 'a', ports: { http: 1 }, program: open, open, uses });
-const composed = withComposeFaults(defineSystem({ compose: 'c', nodes: ['n'], open }), {
+const composed = withComposeFile(defineSystem({ compose: 'c', nodes: ['n'], open }), {
   services: {
     n: {},
     cache: { volumes: ['/cache.conf:/cache.conf:ro'] },

@@ -36,13 +36,21 @@ function kindOf(key: string, service: ComposeService, fault: ServiceFault): Faul
   };
 }
 
-/** A fault of the system replaces one with the same name. */
-export function withComposeFaults(system: System, file: ComposeFile): System {
+/** Adds what only the file says: the replicas of the nodes, and the faults. A fault of the system replaces one with the same name. */
+export function withComposeFile(system: System, file: ComposeFile): System {
   const { nodes, faults: own = [] } = system;
-  const ofNodes = nodes.kind === 'compose' ? nodes.services : [];
+  if (nodes.kind !== 'compose') return system;
+  // A service without replicas stays in the list, so that the run can refuse it.
+  const ofNodes = nodes.services.flatMap((key) =>
+    Array.from({ length: replicasOf(file.services[key] ?? {}) || 1 }, () => key),
+  );
   const kinds = Object.entries(file.services)
     .filter(([key, one]) => !ofNodes.includes(key) && !isJob(file, key) && replicasOf(one) > 0)
     .flatMap(([key, one]) => FAULTS.map((fault) => kindOf(key, one, fault)));
   const isFree = ({ name }: FaultKind): boolean => own.every((kind) => kind.name !== name);
-  return { ...system, faults: [...own, ...kinds.filter(isFree)] };
+  return {
+    ...system,
+    nodes: { ...nodes, services: ofNodes },
+    faults: [...own, ...kinds.filter(isFree)],
+  };
 }

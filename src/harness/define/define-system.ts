@@ -160,7 +160,7 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
 export interface ComposeDefinition<Port extends string = string> {
   /** The path of a Compose file, from the test file. */
   readonly compose: string;
-  /** The services that are nodes, in the order of their ids. The others get the faults of `uses`, if a node dials them. */
+  /** The services that are nodes, in the order of their ids. Each replica is a node. The others get the faults of `uses`, if a node dials them. */
   readonly nodes: readonly string[];
   /** Default: `compose`. */
   readonly name?: string;

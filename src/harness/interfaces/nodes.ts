@@ -62,7 +62,7 @@ export interface ComposeNodes extends NodesWithFiles {
   readonly kind: 'compose';
   /** The path starts at the test file. */
   readonly file: string;
-  /** The names of the services that are nodes, in the order of their ids. */
+  /** The names of the services that are nodes, in the order of their ids. Once the file has been read, it has a name for each replica. */
   readonly services: readonly string[];
 }
 

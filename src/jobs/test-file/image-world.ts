@@ -78,19 +78,19 @@ async function readProject(
   { docker }: Engine,
 ): Promise<ComposeSystem | undefined> {
   if (compose.kind !== 'compose') return undefined;
-  if (cluster.nodes !== compose.services.length) {
-    throw new HarnessError(
-      'compose-unfit',
-      `The run has ${cluster.nodes} nodes, but \`nodes\` of the system names ${compose.services.length}.`,
-      'Leave --nodes out. If the workloads differ in their nodes, choose one with --workload.',
-    );
-  }
   const path = resolve(folder, compose.file);
   const file = await readComposeFile(path, compose.services);
   const taken = (await docker.listNetworks())
     .flatMap(({ IPAM }) => IPAM?.Config ?? [])
     .flatMap(({ Subnet }) => Subnet ?? []);
   const system = composeSystem(path, file, compose.services, ports, taken);
+  if (cluster.nodes !== system.nodes.length) {
+    throw new HarnessError(
+      'compose-unfit',
+      `The run has ${cluster.nodes} nodes, but \`nodes\` of the system names ${system.nodes.length}.`,
+      'Leave --nodes out: each replica of those services is a node. If the workloads differ in their nodes, choose one with --workload.',
+    );
+  }
   for (const warning of system.warnings) {
     if (!warned.has(warning)) process.stderr.write(`Warning: Compose: ${plainLines(warning)}\n`);
     warned.add(warning);

@@ -156,11 +156,11 @@ async function withServiceFaults(
     const { readComposeFile } = await import(
       '../../harness/world/container/compose/compose-file.ts'
     );
-    const { withComposeFaults } = await import('../../harness/define/compose-faults.ts');
+    const { withComposeFile } = await import('../../harness/define/compose-faults.ts');
     const { file, services } = system.nodes;
     try {
       const read = await readComposeFile(resolve(dirname(path), file), services);
-      systems.set(system, withComposeFaults(system, read));
+      systems.set(system, withComposeFile(system, read));
     } catch (error) {
       if (!(error instanceof HarnessError && error.code === 'compose-unreadable')) throw error;
       // A run reports a file that cannot be read. Other tasks, such as a check of a stored run, do not need it.

@@ -204,6 +204,9 @@ export const refusalOf =
       why,
     );
 
+export const networksOf = ({ networks }: ComposeService): NonNullable<ComposeService['networks']> =>
+  networks ?? { default: null };
+
 export const replicasOf = ({ deploy, scale }: ComposeService): number =>
   Number(deploy?.replicas ?? scale ?? 1);
 

@@ -5,12 +5,13 @@ import {
   type ComposeFile,
   type ComposeService,
   firstPortOf,
+  networksOf,
   type Refuse,
   refusalOf,
-  replicasOf,
 } from './compose-file.ts';
 import { reviewKeys } from './compose-keys.ts';
 import { type Copies, planCopies } from './host-paths.ts';
+import { replicaKeysOf, withReplicasApart } from './replicas.ts';
 
 export interface ComposeNode {
   readonly service: string;
@@ -26,19 +27,19 @@ export interface ComposeSystem extends Copies {
   readonly network: string;
 }
 
-export const networksOf = ({ networks }: ComposeService): NonNullable<ComposeService['networks']> =>
-  networks ?? { default: null };
-
 /** Throws a HarnessError for a file that cannot be tested. `taken`: the subnets that the engine's networks have. */
 export function composeSystem(
   path: string,
   given: ComposeFile,
-  names: readonly string[],
+  keys: readonly string[],
   ports: ComposeNode['ports'],
   taken: readonly string[] = [],
 ): ComposeSystem {
   const refuse = refusalOf(path);
-  const file = withOwnContainers(given);
+  const distinct = [...new Set(keys)];
+  const names = distinct.flatMap((key) => replicaKeysOf(given, key));
+  let file = withOwnContainers(given);
+  for (const key of distinct) file = withReplicasApart(file, key, refuse);
   const nodes = names.map((name): ComposeNode => {
     const service = file.services[name];
     if (service === undefined)
@@ -51,8 +52,6 @@ export function composeSystem(
         `The node ${name} has network_mode, so its links cannot be cut.`,
         'Put it on a network of the file.',
       );
-    if (replicasOf(service) !== 1)
-      throw refuse(`The node ${name} has replicas.`, 'Give each node a service of its own.');
     const own = Object.keys(ports).length > 0 ? ports : { client: firstPortOf(service) ?? 0 };
     if (Object.values(own)[0] === 0)
       throw refuse(

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { ASSERTION_FILE } from '../../../../assertions/sink.ts';
 import { AGENT_RIGHTS } from '../container-agent.ts';
 import { builderOf, buildOf, type RunBuild } from './built-images.ts';
-import type { ComposeService, Mount, Resources } from './compose-file.ts';
+import { type ComposeService, type Mount, networksOf, type Resources } from './compose-file.ts';
 import { ruleOf } from './compose-keys.ts';
-import { type ComposeSystem, networksOf } from './compose-system.ts';
+import type { ComposeSystem } from './compose-system.ts';
 import { deviceOf, isWithin, kindOf, mountOf, realPathOf } from './host-paths.ts';
 
 export interface Project {

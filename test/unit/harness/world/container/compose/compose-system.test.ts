@@ -21,12 +21,25 @@ const refusal = (why) => expect.objectContaining({ why: expect.stringContaining(
 test.each([
   ['services.node.expose', [], 'no port'],
   ['services.node.network_mode', 'host', 'network_mode'],
-  ['services.node.deploy.replicas', 2, 'replicas'],
+  ['services.node.deploy.replicas', 0, '0 replicas'],
   ['services.node.networks', {}, 'no network in common'],
   ['services.other.volumes', ['/no-such-folder:/data:rw'], 'outside of the project'],
   ['services', {}, 'no service node'],
 ])('a file with %s: %j is refused', (path, value, why) => {
   expect(() => systemOf(fileWith(path, value))).toThrow(refusal(why));
+});
+
+test('each replica is a node, which the name of the service leads to and dependents wait for', () => {
+  const healthy = { condition: 'service_healthy' };
+  const file = fileWith('services.node.deploy.replicas', 2, { depends_on: { node: healthy } });
+  const system = systemOf(file);
+  expect(system.nodes.map(({ service }) => service)).toEqual(['node', 'node-replica-2']);
+  const { services } = runFileOf(system);
+  for (const { service } of system.nodes) {
+    expect(services[service].deploy.replicas).toBe(1);
+    expect(services[`${service}-umpire-agent`].networks.default.aliases).toContain('node');
+    expect(services.other.depends_on[service]).toEqual(healthy);
+  }
 });
 
 test('a container that the file itself names is that of the run', () => {
