@@ -103,23 +103,17 @@ test('a running cluster needs a workload that removes earlier data', async () =>
   expect(apart.exitCode).toBe(64);
 });
 
-test.each([
-  ['with PostgreSQL', { pg: '8' }],
-  ['without a database', {}],
-])(
-  'the test that init writes for a package %s runs, and does not pass',
-  async (_, dependencies) => {
-    const project = mkdtempSync(join(folder, 'package-'));
-    const manifest = { scripts: { start: 'node server.cjs' }, dependencies };
-    writeFileSync(join(project, 'package.json'), JSON.stringify(manifest));
-    writeFileSync(
-      join(project, 'server.cjs'),
-      `require('node:http').createServer((_, reply) => reply.writeHead(404).end()).listen(process.env.PORT, process.env.HOST);`,
-    );
-    expect((await runUmpire(project, ['init'])).output).toContain('run `node server.cjs`');
-    const options = '--world simulation --nodes 1 --nemesis none --time-limit 1s'.split(' ');
-    const { output, exitCode } = await runUmpire(project, ['test', ...options]);
-    expect(output).toMatch(/NOT EXERCISED.*checks no data yet/);
-    expect(exitCode).toBe(3);
-  },
-);
+test('the test that init writes for a package runs, and does not pass', async () => {
+  const project = mkdtempSync(join(folder, 'package-'));
+  const manifest = { scripts: { start: 'node server.cjs' } };
+  writeFileSync(join(project, 'package.json'), JSON.stringify(manifest));
+  writeFileSync(
+    join(project, 'server.cjs'),
+    `require('node:http').createServer((_, reply) => reply.writeHead(404).end()).listen(process.env.PORT, process.env.HOST);`,
+  );
+  expect((await runUmpire(project, ['init'])).output).toContain('run `node server.cjs`');
+  const options = '--world simulation --nodes 1 --nemesis none --time-limit 1s'.split(' ');
+  const { output, exitCode } = await runUmpire(project, ['test', ...options]);
+  expect(output).toMatch(/NOT EXERCISED.*checks no data yet/);
+  expect(exitCode).toBe(3);
+});

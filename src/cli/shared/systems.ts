@@ -2,8 +2,8 @@
 import type { Plan } from '../../harness/plan/plan.ts';
 import type { PlanSource } from '../../jobs/engine/testbed.ts';
 import { type JobContext, type JobHost, withTestbed } from '../../jobs/tasks/job-context.ts';
-import { fileSource } from '../../jobs/test-file/system-file.ts';
 import type { CommandEngine } from '../../main-job/testbeds/engine.ts';
+import { fileSource } from './test-file.ts';
 
 export const systems = {
   /** ZooKeeper's servers and the registry, which Umpire starts. */

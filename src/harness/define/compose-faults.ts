@@ -1,29 +1,38 @@
 /** The faults of a Compose file's services that are no nodes. They are those of `uses`, under the keys of the file. */
+import type { ComposeDatabase } from '../interfaces/compose-database.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { gapIn } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Abilities } from '../interfaces/world.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
-import { SERVICE_FAULTS, type ServiceFault, serviceFault } from '../nemesis/service-faults.ts';
+import {
+  REFUSALS,
+  SERVICE_FAULTS,
+  type ServiceFault,
+  serviceFault,
+} from '../nemesis/service-faults.ts';
 import {
   type ComposeFile,
   type ComposeService,
   isJob,
   replicasOf,
 } from '../world/container/compose/compose-file.ts';
-import { mountOf } from '../world/container/compose/host-paths.ts';
+import { keepsData } from '../world/container/compose/host-paths.ts';
 
 /** The volumes are on no disk of the harness, so there is no power loss. */
 const FAULTS = SERVICE_FAULTS.filter((fault) => fault !== 'power-loss');
 
-/** A service without a volume, such as a cache, does not promise to keep its data over a restart. */
-const keepsData = ({ volumes = [], volumes_from = [] }: ComposeService): boolean =>
-  volumes_from.length > 0 ||
-  volumes.map(mountOf).some(({ type, read_only }) => type !== 'tmpfs' && read_only !== true);
+/** Returns undefined for a service that is no known database. */
+export type FindDatabase = (service: ComposeService) => ComposeDatabase | undefined;
 
-function kindOf(key: string, service: ComposeService, fault: ServiceFault): FaultKind {
-  const mayForget = (fault === 'kill' || fault === 'sigterm') && !keepsData(service);
-  const kind = serviceFault(key, fault);
+function kindOf(
+  key: string,
+  service: ComposeService,
+  fault: ServiceFault,
+  database: ComposeDatabase | undefined,
+): FaultKind {
+  const mayForget = (fault === 'kill' || fault === 'sigterm') && !keepsData(service, database);
+  const kind = serviceFault(key, fault, database?.refusals);
   const { tags = [] } = kind;
   // The filter of a node carries out one fault at a time, and also shows whether the node uses the service.
   const whyNot = ({ primitives }: Abilities): string | undefined =>
@@ -36,21 +45,33 @@ function kindOf(key: string, service: ComposeService, fault: ServiceFault): Faul
   };
 }
 
-/** Adds what only the file says: the replicas of the nodes, and the faults. A fault of the system replaces one with the same name. */
-export function withComposeFile(system: System, file: ComposeFile): System {
+/** Adds what only the file says: the replicas of the nodes, the databases and the faults. A fault of the system replaces one with the same name. */
+export function withComposeFile(
+  system: System,
+  file: ComposeFile,
+  findDatabase?: FindDatabase,
+): System {
   const { nodes, faults: own = [] } = system;
   if (nodes.kind !== 'compose') return system;
   // A service without replicas stays in the list, so that the run can refuse it.
   const ofNodes = nodes.services.flatMap((key) =>
     Array.from({ length: replicasOf(file.services[key] ?? {}) || 1 }, () => key),
   );
-  const kinds = Object.entries(file.services)
-    .filter(([key, one]) => !ofNodes.includes(key) && !isJob(file, key) && replicasOf(one) > 0)
-    .flatMap(([key, one]) => FAULTS.map((fault) => kindOf(key, one, fault)));
+  const others = Object.entries(file.services).filter(
+    ([key, one]) => !ofNodes.includes(key) && !isJob(file, key) && replicasOf(one) > 0,
+  );
+  const databases = new Map<string, ComposeDatabase>();
+  const kinds: FaultKind[] = [];
+  for (const [key, service] of others) {
+    const database = findDatabase?.(service);
+    if (database !== undefined) databases.set(key, database);
+    const refusals = REFUSALS.filter((fault) => fault in (database?.refusals ?? {}));
+    for (const fault of [...FAULTS, ...refusals]) kinds.push(kindOf(key, service, fault, database));
+  }
   const isFree = ({ name }: FaultKind): boolean => own.every((kind) => kind.name !== name);
   return {
     ...system,
-    nodes: { ...nodes, services: ofNodes },
+    nodes: { ...nodes, services: ofNodes, databases },
     faults: [...own, ...kinds.filter(isFree)],
   };
 }

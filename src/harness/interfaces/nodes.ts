@@ -5,6 +5,7 @@ import type { ServerEffect, ServerEvent } from '../../base/server-core.ts';
 import type { Program } from '../../program/program.ts';
 import type { MessageRecorder } from '../messages/message-trace.ts';
 import type { ClusterSpec, Plan } from '../plan/plan.ts';
+import type { ComposeDatabase } from './compose-database.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { DrivenWorld, ServerFiles } from './world.ts';
@@ -64,6 +65,8 @@ export interface ComposeNodes extends NodesWithFiles {
   readonly file: string;
   /** The names of the services that are nodes, in the order of their ids. Once the file has been read, it has a name for each replica. */
   readonly services: readonly string[];
+  /** The other services that are databases, by their names. Present once the file has been read. */
+  readonly databases?: ReadonlyMap<string, ComposeDatabase>;
 }
 
 /** Each node is a pure core in a simulation. For a real world, the system replaces these nodes with programs. */

@@ -114,6 +114,7 @@ export class UsedServices {
   /** The output of each real service. */
   readonly logs = new Map<string, string>();
   #print: ServiceRun['print'] | undefined;
+  #keptIn: string | undefined;
   #lastEnds: readonly ServiceEnd[] | undefined;
 
   async start(
@@ -124,6 +125,7 @@ export class UsedServices {
   ): Promise<void> {
     const { recorder } = this;
     this.#print = run?.print;
+    this.#keptIn = run?.keptIn;
     for (let node = 1; node <= nodes; node++) recorder.nodeNames.push(`node ${node}`);
     for (const [name, service] of Object.entries(uses ?? {})) {
       try {
@@ -141,9 +143,9 @@ export class UsedServices {
   /** Adds a service that something else has started. */
   adopt<Service extends RunningService>(
     name: string,
-    make: (print: ServiceRun['print']) => Service,
+    make: (print: ServiceRun['print'], keptIn: string | undefined) => Service,
   ): Service {
-    const service = make(this.#printerOf(name));
+    const service = make(this.#printerOf(name), this.#keptIn);
     this.#running.set(name, service);
     return service;
   }

@@ -209,7 +209,7 @@ function queryFor(run: Run, { name, database }: Invariant): Query {
   if (query !== undefined) return query;
   const advice =
     names.length === 0
-      ? 'the system has no PostgreSQL server. Add one to `uses`'
+      ? 'the system has no PostgreSQL server. Add one to `uses`, or to its Compose file'
       : `set its \`database\` to ${names.join(' or ')}`;
   throw cannotBegin(run, `the invariant "${name}" cannot run: ${advice}`);
 }

@@ -100,7 +100,7 @@ export function keepServiceData(
 }
 
 /** If the disk takes no note either, the reason becomes a warning of the process. */
-function leaveNote(target: string, reason: string): void {
+export function leaveNote(target: string, reason: string): void {
   try {
     mkdirSync(target, { recursive: true });
     writeFileSync(join(target, NOTE), reason);

@@ -95,5 +95,5 @@ async function readProject(
     if (!warned.has(warning)) process.stderr.write(`Warning: Compose: ${plainLines(warning)}\n`);
     warned.add(warning);
   }
-  return system;
+  return { ...system, databases: compose.databases };
 }

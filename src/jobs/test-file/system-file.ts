@@ -5,6 +5,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import { translateAll } from '../../build/typescript-sources.ts';
+import type { FindDatabase } from '../../harness/define/compose-faults.ts';
 import { usesLibrary } from '../../harness/interfaces/client-driver.ts';
 import { isInContainers, moduleOf, simulatedModulesOf } from '../../harness/interfaces/nodes.ts';
 import type { System } from '../../harness/interfaces/system.ts';
@@ -35,7 +36,11 @@ export interface SystemFile {
   readonly others: Readonly<Record<string, unknown>>;
 }
 
-export async function loadSystemFile(path: string): Promise<SystemFile> {
+/** `loadFinder` is called for a system with a Compose file. Without it, no service of that file counts as a database. */
+export async function loadSystemFile(
+  path: string,
+  loadFinder?: () => Promise<FindDatabase>,
+): Promise<SystemFile> {
   const absolute = resolve(path);
   if (!existsSync(absolute) || !statSync(absolute).isFile()) {
     throw new UsageError({
@@ -88,7 +93,7 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
   return {
     path: relative(process.cwd(), absolute).split(sep).join('/'),
     workloads: new Map(
-      (await withServiceFaults(found, absolute)).map((one) => [one.name, one] as const),
+      (await withServiceFaults(found, absolute, loadFinder)).map((one) => [one.name, one] as const),
     ),
     options: options as SystemFile['options'],
     others,
@@ -149,6 +154,7 @@ function prepareModule(system: System, folder: string): void {
 async function withServiceFaults(
   workloads: readonly Workload[],
   path: string,
+  loadFinder: (() => Promise<FindDatabase>) | undefined,
 ): Promise<readonly Workload[]> {
   const systems = new Map<System, System>();
   for (const { system } of workloads) {
@@ -160,7 +166,7 @@ async function withServiceFaults(
     const { file, services } = system.nodes;
     try {
       const read = await readComposeFile(resolve(dirname(path), file), services);
-      systems.set(system, withComposeFile(system, read));
+      systems.set(system, withComposeFile(system, read, await loadFinder?.()));
     } catch (error) {
       if (!(error instanceof HarnessError && error.code === 'compose-unreadable')) throw error;
       // A run reports a file that cannot be read. Other tasks, such as a check of a stored run, do not need it.
@@ -261,13 +267,13 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
   };
 }
 
-export const fileSource: PlanSource = {
+export const fileSourceOf = (load: (path: string) => Promise<SystemFile>): PlanSource => ({
   async open({ file = '', workload }, asked, { path }) {
-    const loaded = await loadSystemFile(locateSystemFile(file, path));
+    const loaded = await load(locateSystemFile(file, path));
     const world = asked ?? neededWorld(systemsOf(loaded, [workload])) ?? worldOfProcesses();
     return { testbed: testbedOf(loaded), world };
   },
-};
+});
 
 function whyNotIn({ uses = {}, client, nodes }: System, world: WorldName): string | undefined {
   if (nodes.kind === 'module' && (world === 'container' || world === 'running'))

@@ -17,6 +17,8 @@ import { type Parser, StreamParser } from '../../harness/messages/wire-tap/strea
 /** A real database has a password. A simulated one needs none, because nothing outside the simulation can reach it. */
 export interface Login extends HostAndPort {
   readonly password?: string | undefined;
+  /** Default: the server's own administrator. */
+  readonly user?: string;
 }
 
 /** Receives what the parsers of one connection read. */

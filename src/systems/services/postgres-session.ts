@@ -6,10 +6,10 @@ import { connect, type Socket } from 'node:net';
 import type { QueryResult, Row } from '../../harness/interfaces/invariant.ts';
 import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
 import type { Login } from './description.ts';
+import { passwordAnswers } from './postgres-password.ts';
 import { columnsOf, errorField, OWN_NAME, readBody, textRowOf } from './postgres-protocol.ts';
 
 const ANSWER_MS = 60_000;
-const ASKS_PASSWORD = 3;
 /** A row begins with the number of its columns and the size of the first. */
 const VALUE_OFFSET = 6;
 
@@ -25,6 +25,9 @@ function framed(type: string, body: string): Buffer {
 /** Its calls resolve with the body of an ErrorResponse, if there was one. */
 export class Session {
   readonly #socket: Socket;
+  readonly #user: string;
+  readonly #password: string;
+  #answerTo: ReturnType<typeof passwordAnswers> | undefined;
   #answered: (error: Buffer | undefined) => void = () => {};
   readonly #closed: Promise<never>;
   #error: Buffer | undefined;
@@ -36,8 +39,10 @@ export class Session {
   /** Of the last row, if it had one column. */
   value = '';
 
-  constructor({ host, port, password = '' }: Login) {
-    const parser = new StreamParser(this.#replies(password));
+  constructor({ host, port, password = '', user = 'postgres' }: Login) {
+    this.#user = user;
+    this.#password = password;
+    const parser = new StreamParser(this.#replies());
     const socket = connect({ host, port, noDelay: true });
     this.#socket = socket.on('data', (chunk: Buffer) => parser.push(chunk));
     socket.on('timeout', () => socket.destroy(new Error(`no answer within ${ANSWER_MS} ms`)));
@@ -48,12 +53,11 @@ export class Session {
     });
   }
 
-  *#replies(password: string): Parser {
+  *#replies(): Parser {
     for (;;) {
       const type = String.fromCharCode(...(yield { take: 1 }));
       const body = yield* readBody();
-      if (type === 'R' && body.readInt32BE() === ASKS_PASSWORD)
-        this.#socket.write(framed('p', `${password}\0`));
+      if (type === 'R') this.#authenticate(body);
       if (type === 'E') this.#error ??= body;
       if (type === 'D') this.value = body.toString('utf8', VALUE_OFFSET);
       if (type === 'T') this.#results?.push({ columns: columnsOf(body), rows: [] });
@@ -66,6 +70,12 @@ export class Session {
     }
   }
 
+  #authenticate(request: Buffer): void {
+    const answer = this.#answerTo?.(request);
+    if (answer instanceof Error) this.#socket.destroy(answer);
+    else if (answer !== undefined) this.#socket.write(framed('p', answer));
+  }
+
   #ask(...messages: Buffer[]): Promise<Buffer | undefined> {
     this.#error = undefined;
     this.#socket.setTimeout(ANSWER_MS).write(Buffer.concat(messages));
@@ -76,7 +86,8 @@ export class Session {
   }
 
   /** No commit of the harness waits for its flush, because a checkpoint follows the schema. */
-  async open(database: string, user = 'postgres'): Promise<void> {
+  async open(database: string, user = this.#user): Promise<void> {
+    this.#answerTo = passwordAnswers(user, this.#password);
     const parameters = { user, database, application_name: OWN_NAME, synchronous_commit: 'off' };
     const pairs = Object.entries(parameters).flat().join('\0');
     await this.#ask(framed('', `\0\x03\0\0${pairs}\0\0`));

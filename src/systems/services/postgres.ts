@@ -138,8 +138,9 @@ done | sort -u | while read -r kind name; do
 done`;
 
 /** PostgreSQL refuses to run as root. */
-const openScript = (
+export const openScript = (
   database: string,
+  user = 'postgres',
 ): string => `# Opens the kept data with psql, which gets the arguments of this script.
 ${FIND}
 stop() { $as pg_ctl -D "$copy/data/main" -m immediate stop; }
@@ -149,7 +150,7 @@ echo 'local all all trust' >"$copy/data/main/pg_hba.conf"
 chmod -R go= "$copy"
 if [ "$(id -u)" = 0 ]; then chown -R nobody "$copy"; as='setpriv --reuid nobody --clear-groups'; fi
 (cd "$copy"; $as pg_ctl -D data/main -o "-k $copy -h ''" -l log -s -w start || { cat log >&2; exit 1; })
-PGDATABASE=${shellWord(database)} psql -h "$copy" -U postgres "$@"`;
+PGDATABASE=${shellWord(database)} psql -h "$copy" -U ${shellWord(user)} "$@"`;
 
 /**
  * A real PostgreSQL server beside the system under test. User and database are `postgres`, and `url` contains the password.

@@ -62,7 +62,7 @@ for file in appendonly.aof appendonlydir/*.manifest; do [ ! -e "$file" ] || echo
 [ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec $name-server ../redis.conf --jemalloc-bg-thread no
 exec $name-server ../redis.conf`;
 
-const OPEN = `# Opens the kept data with redis-cli, which gets the arguments of this script.
+export const OPEN = `# Opens the kept data with redis-cli, which gets the arguments of this script.
 ${FIND}
 stop() { kill -9 $server; wait; }
 ${COPY_DATA}

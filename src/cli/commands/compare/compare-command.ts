@@ -9,7 +9,7 @@ import { worldNames } from '../../../jobs/engine/testbed.ts';
 import { worldOfProcesses } from '../../../jobs/plans/other-world.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
 import { withTestbed } from '../../../jobs/tasks/job-context.ts';
-import { loadSystemFile, testbedOf } from '../../../jobs/test-file/system-file.ts';
+import { testbedOf } from '../../../jobs/test-file/system-file.ts';
 import { type Comparison, type Contestant, compare } from '../../../main-job/compare.ts';
 import {
   type ComparedSystem,
@@ -27,6 +27,7 @@ import {
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { withOwnServers } from '../../shared/systems.ts';
+import { loadTestFile } from '../../shared/test-file.ts';
 
 export interface CompareOptions {
   readonly systems?: string;
@@ -134,7 +135,7 @@ async function contestantOf(name: string, shell: Shell): Promise<Contestant> {
       next: 'docs/reference/registry.md describes such a file.',
     });
   }
-  const file = await loadSystemFile(name);
+  const file = await loadTestFile(name);
   const workload = [...file.workloads.values()].find(
     (one): one is DiscoveryWorkload => 'promises' in one,
   );

@@ -7,10 +7,10 @@ import { goalNames } from '../../../harness/judge/goals.ts';
 import { checkersIn } from '../../../harness/judge/judge.ts';
 import { faultFamilies, faultKinds } from '../../../harness/nemesis/faults.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
-import { loadSystemFile } from '../../../jobs/test-file/system-file.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { unknownName } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { loadTestFile } from '../../shared/test-file.ts';
 
 type Row = readonly [name: string, title: string];
 
@@ -38,7 +38,7 @@ async function ownFaults(topic: string | undefined, path: string): Promise<Row[]
       next: `Leave out ${path}, or use the topic nemeses.`,
     });
   }
-  const file = await loadSystemFile(path);
+  const file = await loadTestFile(path);
   const kinds = [...file.workloads.values()].flatMap(({ system }) => system.faults ?? []);
   return [...new Map(kinds.map(({ name, title }) => [name, title]))];
 }

@@ -11,7 +11,6 @@ import { UsageError } from '../../../jobs/summary/errors.ts';
 import type { Job } from '../../../jobs/tasks/job.ts';
 import type { TestFileOptions } from '../../../jobs/test-file/run-test-file.ts';
 import {
-  loadSystemFile,
   neededWorld,
   requireFit,
   type SystemFile,
@@ -31,6 +30,7 @@ import {
 } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
 import { systems } from '../systems.ts';
+import { loadTestFile } from '../test-file.ts';
 import { type ConnectOptions, connectOptions, parseRunning } from './connect.ts';
 import { commandsOf, notOfPlans, seedArguments } from './job-commands.ts';
 
@@ -69,7 +69,7 @@ export async function testJob(
   shell: Shell,
 ): Promise<Job> {
   const isZooKeeper = path === undefined && given.connect !== undefined;
-  const file = isZooKeeper ? undefined : await loadSystemFile(path ?? DEFAULT_SYSTEM_FILE);
+  const file = isZooKeeper ? undefined : await loadTestFile(path ?? DEFAULT_SYSTEM_FILE);
   if (file !== undefined) refuseStrayExports(file);
   const named = Object.entries(given).filter(([name]) => Object.hasOwn(testOptions, name));
   const options: TestOptions = { ...(file && optionsOf(file)), ...Object.fromEntries(named) };

@@ -11,7 +11,6 @@ import type { Support } from '../../interfaces/primitives.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
-import { allEnded } from '../../support/all-ended.ts';
 import { whyNoMount } from '../fuse/mount.ts';
 import { diskSupport } from '../real/real-disks.ts';
 import type { RealServer } from '../real/real-server.ts';
@@ -131,6 +130,11 @@ export class ContainerWorld extends RealWorld {
   }
 
   protected async release(): Promise<void> {
-    await allEnded([this.services.stop(), this.#launched?.release()]);
+    try {
+      // The databases of a Compose file copy their data out of their containers.
+      await this.services.stop();
+    } finally {
+      await this.#launched?.release();
+    }
   }
 }

@@ -132,7 +132,7 @@ export const KEY_RULES: readonly KeyRule[] = [
   {
     kind: 'rewritten',
     keys: ofService('ports'),
-    text: 'Only the ports of nodes are published, at free ports of loopback.',
+    text: 'Only the ports of nodes, PostgreSQL and Redis are published, at free ports of loopback.',
   },
   {
     kind: 'rewritten',

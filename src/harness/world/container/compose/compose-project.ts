@@ -10,7 +10,8 @@ import type { Adoption } from '../server-container.ts';
 import { buildOrder } from './built-images.ts';
 import { composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
 import type { ComposeNode, ComposeSystem } from './compose-system.ts';
-import { foreignMount, kindOf } from './host-paths.ts';
+import { DatabaseTarget } from './database-target.ts';
+import { foreignMount, keepsData, kindOf } from './host-paths.ts';
 import type { OtherService } from './other-service.ts';
 import {
   agentOf,
@@ -108,17 +109,23 @@ export class ComposeProject {
   }
 
   /** Adds the services that are no nodes to `used`. */
-  watchOthers(used: UsedServices, agents: readonly ContainerAgent[]): void {
+  watchOthers(used: UsedServices, agents: readonly ContainerAgent[], hasRoute: boolean): void {
     const filters = agents.map(({ packetFilter }) => packetFilter);
-    const { file } = this.#system;
-    for (const [key, { Id, Config }] of this.#containers) {
+    const { file, databases } = this.#system;
+    for (const [key, info] of this.#containers) {
+      const { Id, Config } = info;
       const service = file.services[key];
       if (service === undefined || this.#isNode(key)) continue;
       const number = Config.Labels[`${LABEL}.container-number`] ?? '1';
       const serves = Boolean(service.ports ?? service.expose ?? service.healthcheck);
       const container = this.#docker.getContainer(Id);
-      const make = (print: (line: string) => void): OtherService =>
-        new ComposeTarget(filters, container, serves && !isJob(file, key), print);
+      const database = number === '1' ? databases?.get(key) : undefined;
+      const make = (print: (line: string) => void, keptIn: string | undefined): OtherService => {
+        const target = [filters, container, serves && !isJob(file, key), print] as const;
+        if (database === undefined) return new ComposeTarget(...target);
+        const mayForget = !keepsData(service, database);
+        return new DatabaseTarget({ key, database, info, hasRoute, mayForget, keptIn }, ...target);
+      };
       this.#others.push(used.adopt(number === '1' ? key : `${key}#${number}`, make));
     }
   }

@@ -1,6 +1,7 @@
 /** Decides whether a Compose file can be tested: a run has to stay apart from the user's own data, and to cut its nodes off. */
 import { BlockList, isIPv4 } from 'node:net';
 import { dirname } from 'node:path';
+import type { ComposeDatabase } from '../../../interfaces/compose-database.ts';
 import {
   type ComposeFile,
   type ComposeService,
@@ -25,6 +26,7 @@ export interface ComposeSystem extends Copies {
   readonly nodes: readonly ComposeNode[];
   /** The key of a network that all nodes are on. */
   readonly network: string;
+  readonly databases?: ReadonlyMap<string, ComposeDatabase> | undefined;
 }
 
 /** Throws a HarnessError for a file that cannot be tested. `taken`: the subnets that the engine's networks have. */

@@ -9,7 +9,13 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type Docker from 'dockerode';
-import { type ComposeFile, type Mount, type Refuse, requireConsent } from './compose-file.ts';
+import {
+  type ComposeFile,
+  type ComposeService,
+  type Mount,
+  type Refuse,
+  requireConsent,
+} from './compose-file.ts';
 
 /** These modes of a short mount leave its files as they are. Others, such as `z`, change their labels or owners. */
 const PLAIN_MODE = /^(ro|rw|cached|delegated|consistent|nocopy|r?(private|shared|slave)|)$/;
@@ -28,6 +34,20 @@ export function mountOf(given: string | Mount): Mount {
     read_only: modes.includes('ro'),
     bind: { selinux: modes.find((one) => !PLAIN_MODE.test(one)) },
   };
+}
+
+/** A service without a volume, such as a cache, does not promise to keep its data over a restart. A durable database does, unless it has a tmpfs. */
+export function keepsData(
+  { volumes = [], volumes_from = [], tmpfs }: ComposeService,
+  database: { readonly isDurable: boolean } | undefined,
+): boolean {
+  const mounts = volumes.map(mountOf);
+  const hasTmpfs = tmpfs !== undefined || mounts.some(({ type }) => type === 'tmpfs');
+  return (
+    (database?.isDurable === true && !hasTmpfs) ||
+    volumes_from.length > 0 ||
+    mounts.some(({ type, read_only }) => type !== 'tmpfs' && read_only !== true)
+  );
 }
 
 /** The folder of the host that a named volume stands for. */

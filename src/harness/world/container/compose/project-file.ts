@@ -101,6 +101,12 @@ export function projectFile(
       ports: [...new Set(Object.values(ports))].map((port) => `127.0.0.1::${port}`),
     };
   }
+  for (const [key, { port }] of system.databases ?? []) {
+    const service = services[key];
+    // The harness logs in through this port, so it needs no route to the container.
+    if (service !== undefined && service.network_mode === undefined)
+      service.ports = [`127.0.0.1::${port}`];
+  }
   const own = (all: Resources, kept: (given: Resources[string]) => object): object =>
     Object.fromEntries(
       Object.entries(all).map(([key, given]) => [

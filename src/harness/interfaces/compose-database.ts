@@ -1,0 +1,36 @@
+/** A service of a Compose file whose protocol Umpire speaks. The harness knows no such server, so the command line brings these. */
+import type { QueryResult } from './invariant.ts';
+import type { HostAndPort, Refusals } from './service-program.ts';
+
+/** The container of the database in one run. */
+export interface DatabaseContainer {
+  /** With the variables of its image. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly command: readonly string[];
+  readonly workingFolder: string;
+  /** Returns undefined if the file does not exist. */
+  readFile(path: string): Promise<string | undefined>;
+}
+
+export interface DatabaseAccess {
+  /** Adds the user and the password to the address. Commands and queries get the result. */
+  loginAt(at: HostAndPort): Promise<HostAndPort>;
+  /** Present if the server takes SQL. */
+  readonly select?: (at: HostAndPort, sql: string) => Promise<QueryResult>;
+  /** Writes to its files what the server has only in memory. */
+  save?(at: HostAndPort): Promise<unknown>;
+  /** `paths` of the container are copied into `folder` below `data`, which `openScript` opens. */
+  data(): Promise<{
+    readonly paths: readonly string[];
+    readonly folder: string;
+    readonly openScript: string;
+  }>;
+}
+
+export interface ComposeDatabase {
+  readonly port: number;
+  readonly refusals: Refusals;
+  /** It keeps its data in files, so it survives a kill also without a volume. */
+  readonly isDurable: boolean;
+  accessTo(container: DatabaseContainer): DatabaseAccess;
+}

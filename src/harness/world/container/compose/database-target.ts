@@ -1,0 +1,126 @@
+/** A database of a Compose project. Beside its other faults, it takes commands and queries of the harness, and leaves its data. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type Docker from 'dockerode';
+import { messageOf } from '../../../../base/thrown.ts';
+import type { ComposeDatabase, DatabaseAccess } from '../../../interfaces/compose-database.ts';
+import type { Done } from '../../../interfaces/primitives.ts';
+import type { HostAndPort, ServiceChange } from '../../../interfaces/service-program.ts';
+import type { RunningService, ServiceEnd } from '../../../interfaces/used-services.ts';
+import { keepServiceData, leaveNote } from '../../../support/service-files.ts';
+import { extract } from './container-files.ts';
+import { ComposeTarget } from './service-target.ts';
+
+export interface DatabasePlace {
+  readonly key: string;
+  readonly database: ComposeDatabase;
+  readonly info: Docker.ContainerInspectInfo;
+  /** The addresses of the containers lead to them from this host. */
+  readonly hasRoute: boolean;
+  /** It is killed only on request. */
+  readonly mayForget: boolean;
+  /** The data is left below this folder. */
+  readonly keptIn: string | undefined;
+}
+
+/** Only the server's own image is sure to have the version that can read the data. That image has no `docker`, so the script goes on there. */
+const inImage = (image: string): string => `if docker image inspect ${image} >/dev/null 2>&1; then
+  [ ! -t 0 ] || terminal=--tty
+  exec docker run --rm -i $terminal --network none --user 65534 --security-opt label=disable --env HOME=/tmp --workdir /tmp \\
+    --volume "$(cd "$(dirname "$0")" && pwd):/kept:ro" --entrypoint sh ${image} /kept/open.sh "$@"
+fi`;
+
+export class DatabaseTarget extends ComposeTarget {
+  readonly query?: NonNullable<RunningService['query']>;
+  readonly #place: DatabasePlace;
+  readonly #access: DatabaseAccess;
+  #wasKilled = false;
+
+  constructor(place: DatabasePlace, ...target: ConstructorParameters<typeof ComposeTarget>) {
+    super(...target);
+    this.#place = place;
+    const { Config, Path, Args } = place.info;
+    const variables = (Config.Env ?? []).map((line) => line.split(/=(.*)/s, 2));
+    this.#access = place.database.accessTo({
+      environment: Object.fromEntries(variables),
+      command: [Path, ...Args],
+      workingFolder: Config.WorkingDir || '/',
+      readFile: (path) => extract(this.container, path, ['-O']),
+    });
+    const { select } = this.#access;
+    if (select !== undefined)
+      this.query = (sql, done) => this.operate((at) => select(at, sql), done);
+  }
+
+  operate<T>(
+    run: (at: HostAndPort) => Promise<T>,
+    done: (answer: { readonly value: T } | { readonly error: unknown }) => void,
+  ): void {
+    this.#login()
+      .then(run)
+      .then(
+        (value) => done({ value }),
+        (error: unknown) => done({ error }),
+      );
+  }
+
+  override change(change: ServiceChange, done: Done): void {
+    this.#wasKilled ||= change.action === 'kill';
+    super.change(change, done);
+  }
+
+  notes(): ServiceEnd[] {
+    const { key, mayForget } = this.#place;
+    const gaps = [`${key}-power-loss, because its files are on no disk of the harness`];
+    if (mayForget && !this.#wasKilled)
+      gaps.push(`${key}-kill or ${key}-sigterm, because it has no volume. --nemesis can add those`);
+    return [{ state: 'premise', text: `got no ${gaps.join(', and no ')}` }];
+  }
+
+  /** The verdict matters more than the data, so a failure only leaves a note. */
+  async stop(): Promise<void> {
+    const { key, keptIn } = this.#place;
+    if (keptIn === undefined) return;
+    const copy = join(keptIn, `.${key}`);
+    try {
+      await this.#keepData(copy, join(keptIn, key));
+    } catch (error) {
+      leaveNote(join(keptIn, key), messageOf(error));
+    } finally {
+      rmSync(copy, { recursive: true, force: true });
+    }
+  }
+
+  async #keepData(copy: string, target: string): Promise<void> {
+    const { container } = this;
+    const { State } = await container.inspect();
+    if (State.Status === 'created') return;
+    if (State.Paused) await container.unpause();
+    if (State.Running) {
+      // A server that does not answer leaves the files that it has written by itself.
+      await new Promise((done) => this.operate(async (at) => await this.#access.save?.(at), done));
+      await container.kill({ signal: 'SIGKILL' });
+      await container.wait();
+    }
+    const { paths, folder, openScript } = await this.#access.data();
+    mkdirSync(join(copy, folder), { recursive: true });
+    for (const path of paths) await extract(container, path, ['-C', join(copy, folder)]);
+    // The script reads them as another user.
+    execFileSync('chmod', ['-R', 'a+rX', copy]);
+    keepServiceData(copy, target, `${inImage(this.#place.info.Image)}\n${openScript}`);
+  }
+
+  /** The published port changes with each start. An internal network publishes none. */
+  async #login(): Promise<HostAndPort> {
+    const { key, database, hasRoute } = this.#place;
+    const { State, NetworkSettings } = await this.container.inspect();
+    if (!State.Running) throw new Error(`${key} does not run`);
+    const published = NetworkSettings.Ports?.[`${database.port}/tcp`]?.[0]?.HostPort;
+    if (published !== undefined)
+      return await this.#access.loginAt({ host: '127.0.0.1', port: Number(published) });
+    const host = Object.values(NetworkSettings.Networks)[0]?.IPAddress;
+    if (!hasRoute || !host) throw new Error(`this host has no route to ${key}`);
+    return await this.#access.loginAt({ host, port: database.port });
+  }
+}

@@ -1,0 +1,112 @@
+/** An application with replicas, PostgreSQL and Redis in one Compose file. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from 'vitest';
+import { projectRoot } from '../../src/build/installation.ts';
+import { findEngine } from '../../src/harness/world/container/docker.ts';
+import { hostBaseTag, packHostBase } from '../../src/harness/world/container/image-base.ts';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { newFolder, runStack } from '../support/stacks/run.ts';
+
+const { PATH, UMPIRE_TEST_COMPOSE } = process.env;
+const COMPOSE = { PATH: [UMPIRE_TEST_COMPOSE, PATH].filter(Boolean).join(':') };
+const PASSWORD = 'open "sesame" 4711';
+const ORDERS = join(projectRoot, 'test/support/stacks/orders');
+const SERVERS = {
+  name: 'databases',
+  needed: 'sh cp rm ls id grep chmod sleep mktemp dirname cat redis-server redis-cli'.split(' '),
+  wanted: [],
+  trees: [
+    ...['postgres', 'initdb', 'pg_ctl', 'psql'].map((name) => `/usr/lib/postgresql/*/bin/${name}`),
+    ...['plpgsql', 'dict_snowball'].map((name) => `/usr/lib/postgresql/*/lib/${name}.so`),
+    '/usr/share/postgresql',
+    '/usr/share/zoneinfo/UTC',
+  ],
+};
+let image = '';
+
+beforeEach(async ({ skip }) => {
+  const engine = await findEngine();
+  if (typeof engine === 'string') return skip(engine);
+  const tags = execFileSync('docker', ['images', '-q', hostBaseTag(SERVERS)], { encoding: 'utf8' });
+  image = tags === '' ? await packHostBase(engine.docker, SERVERS) : hostBaseTag(SERVERS);
+});
+
+/** Returns the test file that `init` writes, with a request, an invariant and a script of these faults. */
+async function testFile(faults: readonly string[]): Promise<string> {
+  const folder = newFolder();
+  cpSync(ORDERS, folder, { recursive: true });
+  writeFileSync(join(folder, 'password'), `${PASSWORD}\n`);
+  writeFileSync(join(folder, 'passwd'), 'postgres:x:999:999::/:/bin/sh\n');
+  const modules = `${realpathSync(join(projectRoot, 'node_modules'))}:/node_modules:ro`;
+  writeFileSync(
+    join(folder, 'compose.yaml'),
+    `services:
+  db:
+    image: ${image}
+    user: '999'
+    command: sh /postgres.sh
+    environment: { POSTGRES_USER: shop, POSTGRES_DB: sales, POSTGRES_PASSWORD_FILE: /run/secrets/password, PGDATA: /tmp/rows }
+    secrets: [password]
+    volumes: ['./postgres.sh:/postgres.sh:ro', './passwd:/etc/passwd:ro', /var/lib/postgresql]
+  cache:
+    image: ${image}
+    working_dir: /tmp
+    command: [sh, -c, 'redis-server --protected-mode no --requirepass "$$WORD"']
+    environment: { WORD: '${PASSWORD}' }
+  api:
+    image: docker.io/library/${image} # init takes no service with the image of a database
+    command: node /app.cjs
+    environment: { PGHOST: db, PGUSER: shop, PGDATABASE: sales, PGPASSWORD: '${PASSWORD}', BUG: }
+    expose: [8000]
+    volumes: ['./app.cjs:/app.cjs:ro', '${modules}']
+    deploy: { replicas: 2 }
+secrets: { password: { file: password } }`,
+  );
+  const { output } = await runUmpire(folder, ['init'], COMPOSE);
+  expect(output).toContain('the nodes are api, with their data in ');
+  const path = join(folder, 'umpire.ts');
+  const script = faults.map((fault) => ({ fault, afterMs: 200, forMs: 400 }));
+  const text = readFileSync(path, 'utf8')
+    .replace(/home: .*/, "order: { method: 'POST', path: (id) => '/' + id },")
+    .replace("// 'each order", "'each order")
+    .replace('requests: {', `script: ${JSON.stringify(script)}, settleMs: 1000, requests: {`);
+  writeFileSync(path, text);
+  return path;
+}
+
+test('a correct application passes the errors of both databases, and the pass names what they did not get', async () => {
+  const faults = [
+    ...['read-only', 'cancel', 'terminate', 'full', 'kill'].map((fault) => `db-${fault}`),
+    ...['read-only', 'terminate', 'full'].map((fault) => `cache-${fault}`),
+  ];
+  const { output, run, verified } = await runStack(
+    await testFile(faults),
+    '--concurrency 2',
+    COMPOSE,
+  );
+  expect(output).toContain('✓ PASS');
+  expect(verified().map(({ kind }) => kind)).toEqual(faults);
+  expect(run.readResult().environment.servers).toBe('1: api, 2: api');
+  expect(output).toMatch(/db got no db-power-loss[^,]*,[^,]*$/m);
+  expect(output).toContain('no cache-kill or cache-sigterm');
+});
+
+test('an order that a read-only server refused is lost, and the data of both databases opens', async () => {
+  const file = await testFile(['db-read-only']);
+  const environment = { ...COMPOSE, BUG: '1', UMPIRE_STORE_DATA: '1' };
+  const { output, run } = await runStack(file, '--concurrency 2', environment);
+  expect(output).toMatch(/VIOLATION[\s\S]*each order is stored once[\s\S]*db\/open\.sh/);
+  const open = (name: string, ...words: string[]): number =>
+    Number(execFileSync('sh', [run.file(`services/${name}/open.sh`), ...words]));
+  const stored = open('db', '-Atc', 'SELECT count(*) FROM orders');
+  expect(stored).toBeGreaterThan(0);
+  expect(open('cache', 'get', 'orders')).toBeGreaterThan(stored);
+  const withPassword = readdirSync(run.path, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .filter((path) => readFileSync(path).includes('sesame'));
+  expect(withPassword).toEqual([]);
+  expect(output).not.toContain('sesame');
+});
