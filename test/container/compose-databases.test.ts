@@ -49,6 +49,7 @@ async function testFile(faults: readonly string[]): Promise<string> {
     command: sh /postgres.sh
     environment: { POSTGRES_USER: shop, POSTGRES_DB: sales, POSTGRES_PASSWORD_FILE: /run/secrets/password, PGDATA: /tmp/rows }
     secrets: [password]
+    networks: [back]
     volumes: ['./postgres.sh:/postgres.sh:ro', './passwd:/etc/passwd:ro', /var/lib/postgresql]
   cache:
     image: ${image}
@@ -60,8 +61,10 @@ async function testFile(faults: readonly string[]): Promise<string> {
     command: node /app.cjs
     environment: { PGHOST: db, PGUSER: shop, PGDATABASE: sales, PGPASSWORD: '${PASSWORD}', BUG: }
     expose: [8000]
+    networks: [default, back]
     volumes: ['./app.cjs:/app.cjs:ro', '${modules}']
     deploy: { replicas: 2 }
+networks: { back: { internal: true } }
 secrets: { password: { file: password } }`,
   );
   const { output } = await runUmpire(folder, ['init'], COMPOSE);
@@ -95,7 +98,8 @@ test('a correct application passes the errors of both databases, and the pass na
 
 test('an order that a read-only server refused is lost, and the data of both databases opens', async () => {
   const file = await testFile(['db-read-only']);
-  const environment = { ...COMPOSE, BUG: '1', UMPIRE_STORE_DATA: '1' };
+  // This run has the host's own Compose, which may be of the first generation.
+  const environment = { BUG: '1', UMPIRE_STORE_DATA: '1' };
   const { output, run } = await runStack(file, '--concurrency 2', environment);
   expect(output).toMatch(/VIOLATION[\s\S]*each order is stored once[\s\S]*db\/open\.sh/);
   const open = (name: string, ...words: string[]): number =>

@@ -35,7 +35,9 @@ export interface ComposeService {
   environment?: Readonly<Record<string, unknown>>;
   labels?: object;
   links?: readonly string[];
-  networks?: Readonly<Record<string, { readonly aliases?: readonly string[] } | null>>;
+  networks?: Readonly<
+    Record<string, { readonly aliases?: readonly string[]; readonly ipv4_address?: string } | null>
+  >;
   ports?: readonly (string | { readonly target: number; readonly protocol?: string })[];
   expose?: readonly (string | number)[];
   profiles?: readonly string[];

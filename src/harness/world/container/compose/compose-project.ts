@@ -8,7 +8,7 @@ import type { UsedServices } from '../../../interfaces/used-services.ts';
 import { ContainerAgent } from '../container-agent.ts';
 import type { Adoption } from '../server-container.ts';
 import { buildOrder } from './built-images.ts';
-import { composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
+import { type ComposeService, composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
 import type { ComposeNode, ComposeSystem } from './compose-system.ts';
 import { DatabaseTarget } from './database-target.ts';
 import { foreignMount, keepsData, kindOf } from './host-paths.ts';
@@ -146,12 +146,32 @@ export class ComposeProject {
       return ContainerAgent.follow(
         { docker, name, network: this.network, morePorts: ports },
         async (onCreated) => {
+          await this.#joinNetworks(service, name);
           await onCreated(name);
           await docker.getContainer(name).start();
           return name;
         },
       );
     });
+  }
+
+  /** Compose 1 connects a container to its further networks only when it starts that container, but the harness starts the agents. */
+  async #joinNetworks(service: string, container: string): Promise<void> {
+    const { networks = {} } = projectFile(this.#system, this.#project).services[
+      agentOf(service)
+    ] as ComposeService;
+    const { Networks } = (await this.#docker.getContainer(container).inspect()).NetworkSettings;
+    for (const [key, given] of Object.entries(networks)) {
+      const name = `${this.#project.name}_${key}`;
+      if (name in Networks) continue;
+      await this.#docker.getNetwork(name).connect({
+        Container: container,
+        EndpointConfig: {
+          Aliases: [...(given?.aliases ?? [])],
+          IPAMConfig: { IPv4Address: given?.ipv4_address },
+        },
+      });
+    }
   }
 
   /** The project starts when the harness follows the output of all nodes. */
