@@ -14,7 +14,7 @@ async function order(id) {
 }
 
 createServer((request, reply) =>
-  order(request.url.slice(1)).then(
+  void order(request.url.slice(1)).then(
     () => reply.end(),
     () => reply.writeHead(503).end(),
   ),
