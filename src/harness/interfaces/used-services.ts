@@ -31,6 +31,8 @@ export interface RunningService<Access = unknown> {
   failure(): string | undefined;
   restarts?(): ServiceEnd | undefined;
   notes?(): readonly ServiceEnd[];
+  /** Present if it is one program that the harness has started, as opposed to an ensemble or a part of a Compose project. */
+  readonly program?: ServiceProgram;
   /** Present if it takes SQL. The query runs on a direct connection, which no fault of a link affects. */
   query?(sql: string, done: (answer: QueryAnswer) => void): void;
   /** A real node loses its power, so it will not close its connections. */
@@ -187,6 +189,10 @@ export class UsedServices {
 
   get(name: string): RunningService | undefined {
     return this.#running.get(name);
+  }
+
+  programs(): ServiceProgram[] {
+    return [...this.#running.values()].flatMap(({ program }) => program ?? []);
   }
 
   /** The services that take SQL, by their names. */

@@ -20,14 +20,11 @@ const POLL_MS = 200;
 
 /** Runs `starting`, which waits for the nodes. They must have been launched just now. */
 export function* withAlignedStarts<T>(run: Run, starting: Task<T>): Task<T> {
-  const { world, nodes, workload } = run;
-  const services = Object.keys(workload.system.uses ?? {})
-    .map((name) => world.services?.get(name) as Partial<ServiceProgram> | undefined)
-    .filter((service): service is ServiceProgram => service?.linkOf !== undefined);
+  const { world, nodes } = run;
   if (nodes.length === 1) return yield* starting;
 
   const started = new Signal();
-  for (const service of services) run.spawn(slowDown(run, service, started));
+  for (const service of world.services?.programs() ?? []) run.spawn(slowDown(run, service, started));
   try {
     return yield* starting;
   } finally {

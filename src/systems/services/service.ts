@@ -116,6 +116,7 @@ export function describedService(
     let wasKilled = false;
     return {
       ...server,
+      program: server,
       ...(select && {
         query: (sql: string, done: (answer: QueryAnswer) => void) =>
           server.operate?.((at) => select(at, sql), done),
