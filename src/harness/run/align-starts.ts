@@ -24,7 +24,8 @@ export function* withAlignedStarts<T>(run: Run, starting: Task<T>): Task<T> {
   if (nodes.length === 1) return yield* starting;
 
   const started = new Signal();
-  for (const service of world.services?.programs() ?? []) run.spawn(slowDown(run, service, started));
+  for (const service of world.services?.programs() ?? [])
+    run.spawn(slowDown(run, service, started));
   try {
     return yield* starting;
   } finally {

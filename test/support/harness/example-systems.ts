@@ -105,7 +105,13 @@ export const exampleSystems: readonly ExampleSystem[] = [
   { file: 'mariadb-read-skew', workload: 'snapshot', programs: mariadb, ...passes },
   { ...powerLoss, workload: 'everysec', verdict: 'violation', says: /\blost\b/ },
   { ...powerLoss, workload: 'always', ...passes },
-  { ...nats, workload: 'power-loss', ...loses },
+  // Now and then the stream has lost so much that it never elects a leader again.
+  {
+    ...nats,
+    workload: 'power-loss',
+    ...loses,
+    says: /\blost\b|^Unavailable: the nodes did not serve/,
+  },
   { ...galera, workload: 'flush', ...passes },
   { ...galera, file: 'galera-isolation', workload: 'sync-wait', ...passes },
   { ...sqlite, workload: 'normal', ...loses },
