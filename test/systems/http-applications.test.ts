@@ -1,5 +1,5 @@
 /** The controls of requests and invariants: a correct shop passes, and each of its model-planted mistakes gets its own verdict. */
-import { describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { scratchFolder } from '../support/cli/releases.ts';
 import { runRow, simulateRow } from '../support/controls/run.ts';
 
@@ -9,6 +9,9 @@ const QUICK_LOOK = { source, timeLimitMs: 10_000 };
 const lostReplies = { source, world: 'simulation', timeLimitMs: 2000 };
 const under = (fault) => ['--nemesis', fault, '--shrink-budget', '0'];
 const textOf = ({ sentence, reasons }) => [sentence, ...reasons].join('\n');
+
+beforeEach(() => void vi.stubEnv('CI', ''));
+afterEach(() => void vi.unstubAllEnvs());
 
 describe('a correct application passes', () => {
   test('with all three kinds of invariants', async () => {
@@ -53,6 +56,13 @@ describe('a broken application gets a violation', () => {
   ])('%s', async (bug, fault, idempotent, expected) => {
     const row = { ...lostReplies, bug, idempotent, argv: under(fault) };
     expect((await runRow(row, scratchFolder())).sentence).toMatch(expected);
+  });
+
+  test('in CI without its rows, which may come from a dump', async () => {
+    vi.stubEnv('CI', 'true');
+    const result = await simulateRow({ ...QUIET, concurrency: 5, bug: 'oversells' });
+    expect(result.sentence).toMatch(/^Invariant broken: the stock is never negative/);
+    expect(JSON.stringify(result)).not.toContain('units=');
   });
 
   test('on real nodes', async () => {
