@@ -76,7 +76,14 @@ function strike(kind: string, node = 1, isInert = false) {
     params,
     heal: { after: 500 },
   };
-  const plan = { seed, cluster, knobs: {}, clients: [], faults: [fault] } as unknown as Plan;
+  const plan = {
+    seed,
+    cluster,
+    knobs: {},
+    final: { timeoutMs: 60_000 },
+    clients: [],
+    faults: [fault],
+  } as unknown as Plan;
   const nemesis = new Nemesis({
     plan,
     world,
