@@ -97,7 +97,7 @@ test('a kill after a rare write shrinks to the kinds of writes that it needs', a
   const row = applicationRows.find(({ system }) => system === 'lease');
   const options = '--world simulation --seed 1 --concurrency 3 --time-limit 30s --shrink-budget 0';
   await runUmpire(folder, ['test', writeTestFile(folder, row), ...options.split(' ')]);
-  const { output } = await runUmpire(folder, ['shrink', 'store/latest', '--budget', '120s']);
+  const { output } = await runUmpire(folder, ['shrink', 'store/latest', '--budget', '10m']);
   expect(output).toMatch(/kill of node \d at .* after its write to db: setnx owner is needed/);
 });
 

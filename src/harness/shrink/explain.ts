@@ -105,7 +105,11 @@ export function shrinkAndExplain(
     const keptMs = Math.min(likelihoodMs, runs * smallest.result.durationMs);
     const operations = known.plan.clients.reduce((sum, one) => sum + operationCountOf(one), 0);
     const isSlow = operations > MANY_OPERATIONS;
-    return Date.now() < endMs - (isUrgent || isSlow ? keptMs / 2 : keptMs);
+    const shareMs = isUrgent || isSlow ? keptMs / 2 : keptMs;
+    // Naming the needed faults matters more than fewer operations. That takes two rounds of one run for each fault and one with all.
+    const namingRuns = RECORDING_RUNS + 2 * (known.plan.faults.length + 1);
+    const namingMs = isUrgent || likelihoodMs === 0 ? 0 : namingRuns * smallest.result.durationMs;
+    return Date.now() < endMs - Math.max(shareMs, namingMs);
   };
   const firstRun = { result: first, history: smallest.recording.history };
   const shrunk = shrinkPlan(plan, firstRun, failsToo, mayShrink, lockstep);

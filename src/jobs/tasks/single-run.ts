@@ -19,6 +19,8 @@ import type { Summary } from '../summary/summary.ts';
 import type { JobContext } from './job-context.ts';
 import { DEFAULT_SHRINK_MS, isShrinkable, shrinkFailure } from './triage.ts';
 
+const KINDS_NAMED_MAX = 3;
+
 /** The run must have had each fault that the user has named. */
 export async function summarizeOne(
   { request, argumentsFor }: { readonly request: RunRequest; readonly argumentsFor: ArgumentsFor },
@@ -55,7 +57,9 @@ async function withShrunkRun(
   // The budget may have ended before the faults were tried.
   if (needs.length === 0 && saved.faults.length > 0) {
     const left = counted(saved.faults.length, 'fault');
-    const unknown = `not known: shrinking stopped with ${left} left, before it tried the run without each. Run \`shrink\``;
+    const kinds = [...new Set(saved.faults.map(({ kind }) => kind))];
+    const named = kinds.length <= KINDS_NAMED_MAX ? ` (${kinds.join(', ')})` : '';
+    const unknown = `not known: the budget ended with ${left} left${named}, before a run without each was tried. Raise --shrink-budget`;
     return { ...summary, needs: [unknown], paths };
   }
   // Faults that only overlapped the example may be innocent. The shrunk run has an example of its own.
