@@ -95,10 +95,10 @@ test('--break-at stops once in one node, a breakpoint follows, and --logs prints
     const ms = await read('Date.now() - Date.UTC(2026, 0, 1)');
     return { line: lineOf(frame, script), node: await read('own.id'), ms };
   });
-  expect(stops).toMatchObject([
-    { line: 19, node: 2 },
-    { line: 28, node: 1 },
-  ]);
+  // Node 1 is restarted after its crash, and reaches the breakpoint again.
+  const places = stops.map(({ line, node }) => `${line} of node ${node}`);
+  expect(places[0]).toBe('19 of node 2');
+  expect(new Set(places.slice(1))).toEqual(new Set(['28 of node 1']));
   expect(stops[0].ms).toBeGreaterThanOrEqual(500);
   expect(stops[0].ms).toBeLessThan(750);
   for (const node of [1, 2])

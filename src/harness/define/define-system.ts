@@ -342,9 +342,11 @@ function systemOf<Client, Port extends string, Uses>(given: object, module?: str
   const { role, linkProbe, failoverMs, compose, client } = definition;
   const name = compose === undefined ? definition.name : (definition.name ?? 'compose');
   const ports = definition.ports ?? {};
+  const hasPort = compose !== undefined || Object.keys(ports).length > 0;
+  const maySpeakHttp = hasPort && definition.close === undefined;
   requireMembers(`the system ${name}`, definition, [
     ...(compose === undefined ? (['name', 'ports', 'program'] as const) : (['nodes'] as const)),
-    ...(definition.close === undefined || client !== undefined ? [] : (['open'] as const)),
+    ...(maySpeakHttp || client !== undefined ? [] : (['open'] as const)),
   ]);
   if (compose === undefined)
     checkArgument(`program of the system ${name}`, definition.program, RULES.condition);
