@@ -17,7 +17,7 @@ import {
   shareOf,
   troubleRows,
 } from '../support/controls/rows.ts';
-import { runRow, simulateRow, writeTestFile } from '../support/controls/run.ts';
+import { runRow, shrinkFaultsOf, simulateRow, writeTestFile } from '../support/controls/run.ts';
 import { commandRows } from '../support/controls/verdict-rows.ts';
 import { sized } from '../support/setup/size.ts';
 
@@ -93,12 +93,11 @@ describe.for(applicationRows.map((row) => [row.bug, row]))('a program that %s', 
 });
 
 test('a kill after a rare write shrinks to the kinds of writes that it needs', async () => {
-  const folder = scratchFolder();
   const row = applicationRows.find(({ system }) => system === 'lease');
-  const options = '--world simulation --seed 1 --concurrency 3 --time-limit 30s --shrink-budget 0';
-  await runUmpire(folder, ['test', writeTestFile(folder, row), ...options.split(' ')]);
-  const { output } = await runUmpire(folder, ['shrink', 'store/latest', '--budget', '10m']);
-  expect(output).toMatch(/kill of node \d at .* after its write to db: setnx owner is needed/);
+  const { verdict, faults } = await shrinkFaultsOf({ ...row, timeLimitMs: 30_000 });
+  expect(verdict).toBe('violation');
+  expect(faults.length).toBeLessThanOrEqual(3);
+  expect(faults.map(({ afterWrite }) => afterWrite)).toContain('db: setnx owner');
 });
 
 test('a stall that finds no commit does not count', async () => {

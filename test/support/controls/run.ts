@@ -5,6 +5,7 @@ import { parseRunOptions } from '../../../src/cli/shared/run-options.ts';
 import { generatePlan } from '../../../src/harness/generate/generator.ts';
 import { faultKindsOf } from '../../../src/harness/nemesis/faults.ts';
 import { runSimulated } from '../../../src/harness/run/one-run.ts';
+import { shrinkPlan, signatureOf } from '../../../src/harness/shrink/shrink.ts';
 import { RunDirectory } from '../../../src/harness/store/store.ts';
 import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
 import { runDecided } from '../cli/command-line.ts';
@@ -20,7 +21,7 @@ export function writeTestFile(folder, row) {
   return file;
 }
 
-export async function simulateRow(row) {
+async function planRow(row) {
   const file = writeTestFile(scratchFolder(), row);
   const workload = await simulatedWorkload(file);
   const { timeLimitMs = 90_000, hasNoFaults = false, concurrency = 3, nodes = 3 } = row;
@@ -33,7 +34,33 @@ export async function simulateRow(row) {
     ...{ nemesis: hasNoFaults ? [] : usual, hasPhases: !hasNoFaults },
   });
   const settings = { now: Date.now, commit: null };
-  return (await inNewTurn(() => runSimulated(plan, workload, settings))).result;
+  return { plan, run: (one) => runSimulated(one, workload, settings) };
+}
+
+export async function simulateRow(row) {
+  const { plan, run } = await planRow(row);
+  return (await inNewTurn(() => run(plan))).result;
+}
+
+/** Returns the result of the plan, shrunk to at most three faults. It has no budget, so the speed of the host does not matter. */
+export async function shrinkFaultsOf(row) {
+  const { plan, run } = await planRow(row);
+  return await inNewTurn(() => {
+    const failed = (one) => {
+      const { result, recording } = run(one);
+      return { result, history: recording.history };
+    };
+    let smallest = failed(plan);
+    const signature = signatureOf(smallest.result);
+    const fails = (candidate) => {
+      const next = failed(candidate);
+      if (signatureOf(next.result) !== signature) return undefined;
+      smallest = next;
+      return next;
+    };
+    shrinkPlan(plan, smallest, fails, () => smallest.result.faults.length > 3);
+    return smallest.result;
+  });
 }
 
 /** `folder` gets the test file and the store. */
