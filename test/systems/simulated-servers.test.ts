@@ -1,6 +1,6 @@
 /** PostgreSQL and Redis on the simulated clock answer as the real ones do, and the same way each time. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,7 +11,7 @@ import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import { Stepper } from '../../src/harness/world/stepped/stepper.ts';
 import { sized } from '../support/setup/size.ts';
 
-const [CASES, QUERY, WRITER] = ['cases', 'query', 'writer'].map((name) =>
+const [CASES, QUERY, WRITER, SESSIONS] = ['cases', 'query', 'writer', 'sessions'].map((name) =>
   join(import.meta.dirname, `../support/servers/${name}.mjs`),
 );
 const OF_SNAPSHOTS = [
@@ -209,6 +209,30 @@ test('the idle threads of Redis cost few steps', async () => {
     await sim.sleep(100);
   });
   expect(steps.mock.calls.length).toBeLessThan(2000);
+});
+
+/** Each turn of a server's process switches away from the scheduler, which is the only child of the stepper's process. */
+function switchesOf(stepper) {
+  const [, , pid] = stepper.folder.split('/');
+  const scheduler = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
+  const counts = readFileSync(`/proc/${scheduler}/status`, 'utf8').match(/(?<=switches:\s)\d+/g);
+  return Number(counts[0]) + Number(counts[1]);
+}
+
+test('a session that begins or ends does not wake the idle sessions', async () => {
+  const [idle, visits] = [80, 80];
+  const { close } = Stepper.prototype;
+  let switches = 0;
+  const spy = vi.spyOn(Stepper.prototype, 'close').mockImplementation(function () {
+    switches = switchesOf(this);
+    close.call(this);
+  });
+  onTestFinished(() => spy.mockRestore());
+  await simulate({}, async (sim) =>
+    printed(sim, SESSIONS, [(await sim.use(postgres())).url, `${idle}`, `${visits}`]),
+  );
+  expect(switches).toBeGreaterThan(idle + visits);
+  expect(switches).toBeLessThan(idle * visits);
 });
 
 const TEN_MINUTES = {

@@ -14,8 +14,8 @@
 
 enum { NOBODY = 65534, SLICE_MS = 100, MOST_TURNS = 1000000, MOST_FILES = 4096, SMALL_BYTES = 128 };
 
-/* `owner` is the process that wrote last, or 0. The server may send `credit` more bytes. */
-static struct connection { int fd, owner; bool isFull; int64_t credit; } connections[1 << 16];
+/* The server may send `credit` more bytes. */
+static struct connection { int fd; bool isFull; int64_t credit; } connections[PORTS];
 static struct shared memory;
 static struct sockaddr_in server = { .sin_family = AF_INET };
 static int events, logFd, limitMs, waitedMs, turns;
@@ -74,8 +74,13 @@ static int byId(const void *left, const void *right) {
   return (int)((const struct epoll_event *)left)->data.u32 - (int)((const struct epoll_event *)right)->data.u32;
 }
 
-/* Takes the bytes that the server has sent. `writer` is the process that has just run, or 0. Killed processes close in any order. */
-static void collect(int writer) {
+/* A process that has not waited for a connection yet will look at it by itself. */
+static void wakeOwner(int id) {
+  if (memory.owners[id] != 0) wake(memory.owners[id], false);
+}
+
+/* Takes the bytes that the server has sent. Killed processes close in any order. */
+static void collect(void) {
   static struct epoll_event ready[MOST_FILES];
   int count = epoll_wait(events, ready, MOST_FILES, 0);
   if (count > 1) qsort(ready, count, sizeof *ready, byId);
@@ -85,9 +90,8 @@ static void collect(int writer) {
     ssize_t size = 1;
     while (one->credit > 0 && (size = read(one->fd, buffer, 2 * SOCKET_BYTES)) > 0) {
       one->credit -= size;
-      if (writer != 0) one->owner = writer;
       /* The writer may wait for room. Fewer bytes cannot have filled its socket. */
-      if (size > SMALL_BYTES) wake(one->owner, false);
+      if (size > SMALL_BYTES) wakeOwner(id);
       pass(DATA, id, size);
     }
     bool hasRoom = one->isFull && ready[at].events & EPOLLOUT;
@@ -114,8 +118,8 @@ static void endServer(void) {
   while (wait(NULL) > 0);
   freeSlots(0);
   memory.slotCount = 0;
-  collect(0);
-  for (int id = 0; id < 1 << 16; id++) if (connections[id].fd > 0) reportClose(id, true);
+  collect();
+  for (int id = 0; id < PORTS; id++) if (connections[id].fd > 0) reportClose(id, true);
   passLog();
   emit(ENDED, 0, WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status), NULL, 0);
 }
@@ -148,15 +152,15 @@ static void giveTurn(struct slot *one) {
   else {
     /* This call takes the kernel's lock of the process list, so the parent has its SIGCHLD afterwards. */
     waitid(P_ALL, 0, &(siginfo_t){ 0 }, WEXITED | WNOHANG | WNOWAIT);
+    wake(one->parent, false);
     freeSlots(pid);
-    wake(0, false);
   }
-  collect(pid);
+  collect();
 }
 
 /* The seed chooses among the threads that can go on, until all wait. Returns the time at which the first one is due. */
 static int64_t settle(void) {
-  for (collect(0);;) {
+  for (collect();;) {
     static struct slot *due[SLOTS];
     int count = 0;
     int64_t nextUs = NEVER;
@@ -196,6 +200,7 @@ static void openConnection(int id, int64_t credit, const char *host) {
   int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   require(fd >= 0, "has too many connections");
   connections[id] = (struct connection){ .fd = fd, .credit = credit };
+  memory.owners[id] = 0;
   setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){ SOCKET_BYTES }, sizeof(int));
   if (bind(fd, (void *)&from, UNIX_BYTES) || connect(fd, (void *)&to, UNIX_BYTES)) return reportClose(id, true);
   watch(id, EPOLL_CTL_ADD);
@@ -207,7 +212,7 @@ static void serveConnection(struct record order, const char *bytes) {
   struct connection *one = &connections[order.id];
   if (one->fd == 0) return;
   if (order.kind == CREDIT) one->credit += order.value;
-  else wake(one->owner, false);
+  else wakeOwner(order.id);
   if (order.kind == SHUT) shutdown(one->fd, SHUT_WR);
   if (order.kind == CLOSE) closeConnection(order.id);
   if (order.kind == DATA) {

@@ -27,7 +27,7 @@
 /* The working directory of the server. It is a private file system in memory, which ends with the scheduler. */
 #define HOME "/dev/shm"
 #define NEVER INT64_MAX
-enum { SLOTS = 4096, SHARED_FD = 900, DONE_FD = 901, SOCKET_BYTES = 64 << 10, OUTBOX_BYTES = 4 << 20 };
+enum { SLOTS = 4096, PORTS = 1 << 16, SHARED_FD = 900, DONE_FD = 901, SOCKET_BYTES = 64 << 10, OUTBOX_BYTES = 4 << 20 };
 
 enum kind {
   STEP, UNTIL, START, SIGNAL, PREPARE, OPEN, SHUT, CREDIT, /* from the harness */
@@ -38,7 +38,7 @@ enum kind {
 struct record { uint16_t kind, id; uint32_t size; double value; };
 
 /* One thread. Without `awaited` it waits for its descriptors. `endFd` tells the scheduler of the end of its process. */
-struct slot { int pid, endFd, hasTurn; bool isDue; const void *awaited; int64_t wakeUs, alarmUs; };
+struct slot { int pid, parent, endFd, hasTurn; bool isDue; const void *awaited; int64_t wakeUs, alarmUs; };
 
 /* It fills whole pages, because the scheduler maps it over a variable. */
 struct __attribute__((aligned(1 << 16))) shared {
@@ -53,6 +53,8 @@ struct __attribute__((aligned(1 << 16))) shared {
   bool isPreparing;
   int slotCount;
   struct slot slots[SLOTS];
+  /* By the id of a connection: the process that waits for it, or 0. Waking all would take quadratic time with large pools. */
+  int owners[PORTS];
   size_t outBytes;
   char outbox[OUTBOX_BYTES];
 };

@@ -125,6 +125,18 @@ static bool waitsAgain(int *ready, int64_t endUs) {
   errno = EINTR;
   return false;
 }
+/* Makes this process the one that is woken when the descriptor is a connection and has news. */
+static void claim(int fd) {
+  int error = errno;
+  struct sockaddr_in peer = { 0 };
+  getpeername(fd, (struct sockaddr *)&peer, &(socklen_t){ sizeof peer });
+  if (peer.sin_family == AF_INET) shared()->owners[ntohs(peer.sin_port)] = getpid();
+  errno = error;
+}
+int epoll_ctl(int events, int operation, int fd, struct epoll_event *wanted) {
+  if (operation == EPOLL_CTL_ADD) claim(fd);
+  return syscall(SYS_epoll_ctl, events, operation, fd, wanted);
+}
 int epoll_wait(int fd, struct epoll_event *events, int most, int ms) {
   for (int64_t endUs = endOf(ms * 1000L);;) {
     int ready = epoll_pwait(fd, events, most, 0, NULL);
@@ -132,6 +144,7 @@ int epoll_wait(int fd, struct epoll_event *events, int most, int ms) {
   }
 }
 int poll(struct pollfd *fds, nfds_t count, int ms) {
+  for (nfds_t i = 0; i < count; i++) claim(fds[i].fd);
   for (int64_t endUs = endOf(ms * 1000L);;) {
     int ready = ppoll(fds, count, &atOnce, NULL);
     if (!waitsAgain(&ready, endUs)) return ready;
@@ -140,6 +153,7 @@ int poll(struct pollfd *fds, nfds_t count, int ms) {
 int select(int count, fd_set *reads, fd_set *writes, fd_set *errors, struct timeval *limit) {
   fd_set *sets[] = { reads, writes, errors }, wanted[3];
   for (int i = 0; i < 3; i++) if (sets[i]) wanted[i] = *sets[i];
+  for (int fd = 0; fd < count; fd++) if ((reads && FD_ISSET(fd, reads)) || (writes && FD_ISSET(fd, writes))) claim(fd);
   for (int64_t endUs = endOf(limit ? limit->tv_sec * 1000000 + limit->tv_usec : -1);;) {
     int ready = pselect(count, reads, writes, errors, &atOnce, NULL);
     if (!waitsAgain(&ready, endUs)) return ready;
@@ -209,18 +223,18 @@ int kill(pid_t pid, int number) {
   return result;
 }
 
-static int addSlot(int pid) {
+static int addSlot(int pid, int parent) {
   int free = 0;
   while (free < shared()->slotCount && shared()->slots[free].pid != 0) free++;
   if (free == SLOTS) refuse("starts too many processes");
   if (free == shared()->slotCount) shared()->slotCount++;
-  shared()->slots[free] = (struct slot){ .pid = pid, .isDue = true, .wakeUs = NEVER, .alarmUs = NEVER };
+  shared()->slots[free] = (struct slot){ .pid = pid, .parent = parent, .isDue = true, .wakeUs = NEVER, .alarmUs = NEVER };
   return free;
 }
 
 pid_t fork(void) {
   sigset_t mask = blockSignals();
-  int slot = addSlot(0);
+  int slot = addSlot(0, getpid());
   budget = 0;
   pid_t pid = ((typeof(fork) *)dlsym(RTLD_NEXT, "fork"))();
   if (pid == 0) {
@@ -242,7 +256,7 @@ static void *runThread(void *given) {
   refuse("ends a thread");
 }
 int pthread_create(pthread_t *id, const pthread_attr_t *attributes, void *(*main)(void *), void *argument) {
-  struct thread *added = &threads[addSlot(getpid())];
+  struct thread *added = &threads[addSlot(getpid(), getppid())];
   *added = (struct thread){ main, argument, blockSignals() };
   int error = ((typeof(pthread_create) *)dlsym(RTLD_NEXT, "pthread_create"))(id, attributes, runThread, added);
   if (error != 0) refuse("cannot start a thread");
