@@ -159,12 +159,19 @@ function initOf(request: HttpRequest, { cookies, token }: HttpSession): RequestI
   };
 }
 
-/** The attributes of a cookie are ignored, because a test uses neither the domain nor the HTTPS of production. */
+/** A server removes a cookie by sending it with a lifetime that is over. */
+function isExpired(line: string): boolean {
+  const maxAge = /;\s*max-age=(-?\d+)/i.exec(line)?.[1];
+  if (maxAge !== undefined) return Number(maxAge) <= 0;
+  return Date.parse(/;\s*expires=([^;]*)/i.exec(line)?.[1] ?? '') <= Date.now();
+}
+
+/** The other attributes of a cookie are ignored, because a test uses neither the domain nor the HTTPS of production. */
 function keepCookies({ cookies }: HttpSession, headers: Headers): void {
   for (const line of headers.getSetCookie()) {
     const [pair = ''] = line.split(';');
     const name = pair.slice(0, pair.indexOf('='));
-    if (pair === `${name}=`) cookies.delete(name);
+    if (pair === `${name}=` || isExpired(line)) cookies.delete(name);
     else cookies.set(name, pair);
   }
 }

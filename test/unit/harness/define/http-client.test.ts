@@ -110,10 +110,14 @@ describe('an idempotent request', () => {
   });
 });
 
-test('a session keeps and removes cookies', async () => {
+test.each([
+  'b=',
+  'b=deleted; Max-Age=0',
+  'b=deleted; Path=/; expires=Thu, 01 Jan 1970 00:00:00 GMT',
+])('a session keeps cookies, and removes one after %s', async (removal) => {
   const { client, seen } = await serve(
-    { 'set-cookie': ['a=1; Secure', 'b=2'] },
-    { 'set-cookie': 'b=; Max-Age=0' },
+    { 'set-cookie': ['a=1; Secure; Max-Age=60; Expires=Thu, 01 Jan 1970 00:00:00 GMT', 'b=2'] },
+    { 'set-cookie': removal },
     {},
   );
   for (let count = 0; count < 3; count++) await client.request({ path: '/' });
