@@ -25,20 +25,26 @@ const LONG_FAULTS = [
 /** With another verdict a missed goal names the faults that met nothing, or they do not matter. */
 export function faultNotes(evidence: Evidence, workload: Runnable): string[] {
   const { plan, faults = [] } = evidence;
-  const { omitted = [] } = plan;
-  const more = omitted.length > OMITTED_MAX ? ' and more' : '';
   return [
     ...(plan.file === undefined ? [] : metTraffic(faults)),
     ...(plan.phases === undefined ? [] : withoutLongFaults(evidence, workload)),
-    ...(omitted.length === 0
-      ? []
-      : [
-          `a quick look, with no time for: ${omitted.slice(0, OMITTED_MAX).join(', ')}${more}. For those, use --time-limit 90s`,
-        ]),
+    ...quickLook(evidence),
     ...leftOut(evidence, mustWrite(plan, workload.system)),
     ...(plan.phases === undefined ? [] : withoutOperations(faults, workload)),
     ...(plan.phases === undefined ? [] : neverTried(evidence, workload)),
   ];
+}
+
+/** A kind of fault whose own phase did not fit may still have run in the mixed phase. */
+function quickLook({ plan, faults = [] }: Evidence): string[] {
+  const ran = new Set(faults.filter(hasCounted).map(({ kind }) => kind));
+  const omitted = (plan.omitted ?? [])
+    .flatMap((title) => title.split(', '))
+    .filter((name) => !ran.has(name));
+  if (omitted.length === 0) return [];
+  const more = omitted.length > OMITTED_MAX ? ' and more' : '';
+  const listed = omitted.slice(0, OMITTED_MAX).join(', ');
+  return [`a quick look, with no time for: ${listed}${more}. For those, use --time-limit 90s`];
 }
 
 /** Each service gets each kind of fault, but a round has time for only one long outage and one long silence. */

@@ -44,12 +44,13 @@ test('a pass names what one of several services did not get', () => {
     overlappedOperations: id === '3' ? 0 : 1,
   }));
   const evidence = {
-    plan: { ...plan, faults: planned, phases: [] },
+    plan: { ...plan, faults: planned, phases: [], omitted: ['db-kill, db-pause', 'queue-kill'] },
     history: [],
     faults,
     isSimulated: true,
   };
   const notes = faultNotes(evidence, workload).join('\n');
+  expect(notes).toContain('a quick look, with no time for: db-pause. ');
   expect(notes).toContain('no time for a long outage of queue.');
   expect(notes).toMatch(/^queue-sigterm overlapped no operation/m);
 });
