@@ -58,6 +58,16 @@ describe('a broken application gets a violation', () => {
     expect((await runRow(row, scratchFolder())).sentence).toMatch(expected);
   });
 
+  test('if its nodes race for the first rows, which one node alone does not', async () => {
+    const alwaysEmpty = 'SELECT id FROM orders WHERE id > 900000 GROUP BY id HAVING count(*) > 1';
+    const row = { ...QUIET, bug: 'seeds twice', invariants: { 'ids differ': { alwaysEmpty } } };
+    const raced = await simulateRow(row);
+    expect(raced.verdict, raced.sentence).toBe('violation');
+    expect(textOf(raced)).toMatch(/^Invariant broken: ids differ.*id=900001.*first starts/s);
+    expect(textOf(raced)).toContain('found by the checker "ids differ"');
+    expect((await simulateRow({ ...row, nodes: 1 })).verdict).toBe('pass');
+  });
+
   test('in CI without its rows, which may come from a dump', async () => {
     vi.stubEnv('CI', 'true');
     const result = await simulateRow({ ...QUIET, concurrency: 5, bug: 'oversells' });

@@ -129,7 +129,9 @@ export function circumstancesOf(
   if (cause === undefined) return [];
   const { checker, promise } = cause.check;
   const time = timeOf(cause, run);
-  const found = `found by the checker ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}${kindsText(cause)}`;
+  // The name of an invariant is a sentence.
+  const name = checker.includes(' ') ? `"${checker}"` : checker;
+  const found = `found by the checker ${name}${promise === undefined ? '' : `, which checks that ${promise}`}${kindsText(cause)}`;
   const { program } = factsOf(run);
   if (program !== undefined)
     return [['the smallest program that fails:', ...program].join('\n'), found];

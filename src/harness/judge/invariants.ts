@@ -26,6 +26,8 @@ export interface Observed {
 /** The kind of anomaly for rows that a longer wait might have removed. */
 export const ROWS_REMAIN = 'rows-remain';
 
+const AT_START =
+  'The row was there before the first operation, and several nodes had written. If --nodes 1 passes, their first starts race';
 const WRITERS_MAX = 3;
 const VALUE_MAX = 60;
 const LISTED_MAX = 20;
@@ -95,8 +97,9 @@ function checkEmpty(
 /** Finds the operations that were running when the first row appeared, and among them those whose value or key is in the row. */
 function writersOf(
   writes: readonly Operation[],
-  { appeared: [from, to] = [0, 0], sample }: Observation,
+  { appeared: [from, to] = [0, 0], sample, looks }: Observation,
 ): { readonly operations: readonly Operation[]; readonly text: string } {
+  if (looks === 1) return { operations: [], text: AT_START };
   const running = writes.filter(
     (one) => one.invoke.index < to && (one.completion?.index ?? to) >= from && !isRefused(one),
   );

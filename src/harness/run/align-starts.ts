@@ -24,12 +24,23 @@ export function* withAlignedStarts<T>(run: Run, starting: Task<T>): Task<T> {
   if (nodes.length === 1) return yield* starting;
 
   const started = new Signal();
-  for (const service of world.services?.programs() ?? [])
+  for (const service of world.services?.programs() ?? []) {
+    noteWriters(run, service, started);
     run.spawn(slowDown(run, service, started));
+  }
   try {
     return yield* starting;
   } finally {
     started.fire();
+  }
+}
+
+function noteWriters(run: Run, service: ServiceProgram, started: Signal): void {
+  for (const node of run.nodes) {
+    service.linkOf(node).watchWrites?.(({ isEmpty }) => {
+      if (!isEmpty && !started.hasFired) run.writersAtStart.add(node);
+      return false;
+    });
   }
 }
 

@@ -111,7 +111,10 @@ export class Invariants {
     );
   }
 
-  /** A query that fails, or that is violated before the first operation, is a mistake in the test. Otherwise the watch begins. */
+  /**
+   * A query that fails before the first operation is a mistake in the test. So is one that is violated then, unless several nodes have
+   * written while they started, which may have raced. Otherwise the watch begins.
+   */
   *start(): Task {
     for (const watch of this.#watches) {
       const { name, kind } = watch.invariant;
@@ -121,13 +124,17 @@ export class Invariants {
         throw cannotBegin(this.#run, `${subject} fails: ${watch.error}`);
       const { count, sample } = observation;
       if (kind !== 'always-empty' || count === 0) continue;
+      if (this.#run.writersAtStart.size > 1) {
+        this.#recordViolation(watch, observation);
+        continue;
+      }
       const example = sample === undefined ? '' : `, such as ${describeRows(sample)[0]}`;
       throw cannotBegin(
         this.#run,
         `${subject} returns ${counted(count, 'row')} before the first operation${example}`,
       );
     }
-    for (const watch of this.#watches) this.#run.spawn(this.#watch(watch));
+    for (const watch of this.#watches) if (!watch.isBroken) this.#run.spawn(this.#watch(watch));
   }
 
   /** Call it after the last operation. It waits while the results get better, and records the last ones. */

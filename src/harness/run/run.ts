@@ -56,6 +56,8 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   readonly unavailable: Unavailability[] = [];
   /** Why nodes that had exited could not be started after the faults. */
   readonly failedRestarts: string[] = [];
+  /** The nodes that have written to a service during their first start, if several started together. */
+  readonly writersAtStart = new Set<number>();
   /** The clients of the plan whose sessions are open. */
   readonly runners: ClientRunner[] = [];
   /** The kinds of operations that have succeeded, also as reads outside the history. */

@@ -46,6 +46,10 @@ async function respond(request, response) {
   const [status, body = null] = await route(request).catch((error) => [failure, error.message]);
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 }
+if (BUG === 'seeds twice') {
+  const { rowCount } = await pool.query('SELECT FROM orders WHERE id = 900001');
+  if (rowCount === 0) await pool.query('INSERT INTO orders VALUES (900001, NULL, true)');
+}
 createServer((request, response) => void respond(request, response)).listen(Number(PORT), HOST);
 
 const skipped = BUG === 'skips a job' ? 'AND id <> 7' : '';
