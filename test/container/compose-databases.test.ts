@@ -114,3 +114,16 @@ test('an order that a read-only server refused is lost, and the data of both dat
   expect(withPassword).toEqual([]);
   expect(output).not.toContain('sesame');
 });
+
+test.each([
+  ['api: { build: ., expose: [80] }', 'the nodes run `node a.js`'],
+  ['db: { image: postgres }', 'the nodes run `node a.js`'],
+  ['api: { build: ., expose: [80], depends_on: [db] }, db: { image: postgres }', 'nodes are api'],
+])('beside a package.json, init takes only a whole Compose file: %s', async (services, found) => {
+  const folder = newFolder();
+  const manifest = { scripts: { start: 'node a.js' }, dependencies: { pg: '8' } };
+  writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
+  writeFileSync(join(folder, 'Dockerfile'), 'FROM scratch');
+  writeFileSync(join(folder, 'compose.yaml'), `services: { ${services} }`);
+  expect((await runUmpire(folder, ['init'], COMPOSE)).output).toContain(found);
+});

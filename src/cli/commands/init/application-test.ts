@@ -7,6 +7,8 @@ export interface ProjectTest {
   readonly found: string;
   /** What the user has to do before the first run. */
   readonly steps: readonly string[];
+  /** The application keeps its data in PostgreSQL or Redis. */
+  readonly hasDatabase: boolean;
 }
 
 const INVARIANTS = `  invariants: {

@@ -123,6 +123,7 @@ export async function composeTest(
       names === '' ? connectingTest(system) : applicationTest({ system, imports: [], hasPostgres }),
     found: `the nodes are ${nodes.join(', ')}${names && `, with their data in ${names}`}`,
     steps,
+    hasDatabase: databases.length > 0,
     isBuilt: services.some(({ build }) => build !== undefined),
   };
 }

@@ -28,9 +28,10 @@ export async function testOfProjectAround(testFile: string): Promise<ProjectTest
   if (compose === undefined) return ofPackage;
   if (ofPackage === undefined) return await composeTest(compose);
   try {
-    // Many Compose files have only the databases for development.
+    // Many Compose files have only the databases for development, or only the application.
     const ofCompose = await composeTest(compose);
-    return ofCompose.isBuilt ? ofCompose : ofPackage;
+    const isWhole = ofCompose.isBuilt && (ofCompose.hasDatabase || !ofPackage.hasDatabase);
+    return isWhole ? ofCompose : ofPackage;
   } catch (error) {
     if (!(error instanceof HarnessError && error.code === 'compose-unreadable')) throw error;
     return { ...ofPackage, found: `${compose} cannot be read, so ${ofPackage.found}` };

@@ -31,6 +31,16 @@ const MIGRATION_SCRIPTS = [
   'db:migrate',
   'migrate',
 ];
+/** The usual command of a tool, by its configuration file. */
+const MIGRATION_TOOLS: Readonly<Record<string, string>> = {
+  '.sequelizerc': 'npx sequelize-cli db:migrate',
+  'knexfile.js': 'npx knex migrate:latest',
+  'knexfile.ts': 'npx knex migrate:latest',
+};
+const OTHER_VARIABLES = [
+  '// If the application or its migration reads other variables than DATABASE_URL, set them. The user and the database are postgres:',
+  '// environment: ({ db }) => ({ DB_HOST: db.host, DB_PORT: String(db.port), DB_PASSWORD: db.password }),',
+];
 /** Umpire sets these for each node, so the script's values must not replace them. */
 const OWN_VARIABLES = ['HOST', 'PORT', 'DATABASE_URL', 'REDIS_URL'];
 const PLAIN_WORDS = /^[\w\s./:=@,+-]+$/;
@@ -86,7 +96,9 @@ function hasPrismaOnPostgres(folder: string): boolean {
 function migrationOf({ scripts }: Manifest, folder: string): string | undefined {
   if (existsSync(join(folder, 'prisma/migrations'))) return 'npx prisma migrate deploy';
   const script = MIGRATION_SCRIPTS.find((name) => name in scripts);
-  return script && `npm run ${script}`;
+  if (script !== undefined) return `npm run ${script}`;
+  const file = Object.keys(MIGRATION_TOOLS).find((name) => existsSync(join(folder, name)));
+  return file && MIGRATION_TOOLS[file];
 }
 
 /** Returns undefined if the package has no start script, and so is no application. */
@@ -116,6 +128,7 @@ export function packageTest(path: string): ProjectTest | undefined {
   if (Object.keys(environment).length > 0)
     system.push(`environment: ${inspect(environment, { breakLength: Infinity })},`);
   if (uses.length > 0) system.push(`uses: { ${uses.join(', ')} },`);
+  if (hasPostgres) system.push(...OTHER_VARIABLES);
   const variables = imports.map((name) => (name === 'redis' ? 'REDIS_URL' : 'DATABASE_URL'));
   const steps = [
     `check that the application reads ${['PORT', ...variables].join(', ')} from its environment, and uses no real service`,
@@ -125,5 +138,6 @@ export function packageTest(path: string): ProjectTest | undefined {
     text: applicationTest({ system, imports, hasPostgres }),
     found: found.join(', '),
     steps,
+    hasDatabase: uses.length > 0,
   };
 }

@@ -46,6 +46,16 @@ test('the dependencies give the services, and a script the migration', async () 
   expect(text).toContain("{ db: postgres({ migrate: 'npm run db:migrate' }), redis: redis() }");
 });
 
+test.each([
+  ['.sequelizerc', 'npx sequelize-cli db:migrate'],
+  ['knexfile.js', 'npx knex migrate:latest'],
+])('without a script, %s gives the migration', async (file, command) => {
+  const manifest = { scripts: { start: 'node a.js' }, dependencies: { pg: '8' } };
+  const text = await written(manifest, { [file]: '' });
+  expect(text).toContain(`migrate: '${command}'`);
+  expect(text).toContain('// environment: ({ db }) => ({ DB_HOST: db.host,');
+});
+
 test("Prisma's schema names the database", async () => {
   const manifest = { scripts: { start: 'node a.js' } };
   const files = (provider: string) => ({
