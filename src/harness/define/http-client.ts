@@ -50,7 +50,8 @@ export interface HttpClient {
 /** The state of one user of the application. It outlasts the user's connections. */
 export class HttpSession {
   readonly cookies = new Map<string, string>();
-  token: string | undefined;
+  /** The headers that the login has given, such as a bearer token. */
+  credentials: Readonly<Record<string, string>> = {};
   /** Present from the start of a login until it fails, or until the application no longer accepts it. */
   login: Promise<void> | undefined;
 }
@@ -139,14 +140,14 @@ function idempotencyKey(prng: Prng): string {
   return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => prng.int(0, 15).toString(16));
 }
 
-function initOf(request: HttpRequest, { cookies, token }: HttpSession): RequestInit {
+function initOf(request: HttpRequest, { cookies, credentials }: HttpSession): RequestInit {
   const { body } = request;
   const isJson = Array.isArray(body) || (body as object | undefined)?.constructor === Object;
   const headers = new Headers();
   if (isJson) headers.set('content-type', 'application/json');
-  if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
   if (cookies.size > 0) headers.set('cookie', [...cookies.values()].join('; '));
-  for (const [name, value] of Object.entries(request.headers ?? {})) headers.set(name, value);
+  for (const [name, value] of Object.entries({ ...credentials, ...request.headers }))
+    headers.set(name, value);
   return {
     method: methodOf(request),
     headers,
@@ -174,6 +175,15 @@ function keepCookies({ cookies }: HttpSession, headers: Headers): void {
     if (pair === `${name}=` || isExpired(line)) cookies.delete(name);
     else cookies.set(name, pair);
   }
+}
+
+/** Explains status 401 after a login that has succeeded. */
+function describeLogin({ cookies, credentials }: HttpSession): string {
+  const [header] = Object.keys(credentials);
+  if (header !== undefined)
+    return `the header ${header} of the login was not accepted. Its \`token\` can return other headers`;
+  if (cookies.size > 0) return 'the cookies of the login were not accepted';
+  return 'the login gave no token or cookie. Its `token` can take one from the response';
 }
 
 async function responseOf(fetched: Response): Promise<HttpResponse> {
@@ -287,7 +297,10 @@ export class NodeHttpClient implements HttpClient {
     if (fetched.status === UNAUTHORIZED) session.login = undefined;
     const response = await responseOf(fetched);
     const failure = failureOf(request, response);
-    if (failure !== undefined) throw new HttpError(failure);
-    return response;
+    if (failure === undefined) return response;
+    if (fetched.status !== UNAUTHORIZED || this.#scope.logIn === undefined)
+      throw new HttpError(failure);
+    const reason = [failure.reason ?? [], describeLogin(session)].flat().join('; ');
+    throw new HttpError({ ...failure, reason });
   }
 }

@@ -36,8 +36,11 @@ export interface RequestDefinition<Value = number>
 
 /** A request of `login`. Its value is the number of the client, from 0. */
 export interface LoginDefinition extends Omit<RequestDefinition, 'result'> {
-  /** Returns the bearer token for later requests. Default: `token`, `access_token` or `accessToken` of the body. */
-  token?(response: HttpResponse): string | undefined;
+  /**
+   * Returns the bearer token for later requests, or the headers that they need instead. Default: `token`, `access_token` or
+   * `accessToken` of the body, or of an object in it.
+   */
+  token?(response: HttpResponse): string | Readonly<Record<string, string>> | undefined;
 }
 
 /** The properties that only a workload with an HTTP client has. */
@@ -102,8 +105,10 @@ function requestOf(
   };
 }
 
-const usualToken = ({ body }: HttpResponse): string | undefined =>
-  TOKEN_NAMES.map((name) => textField(body, name)).find(Boolean);
+function usualToken({ body }: HttpResponse): string | undefined {
+  const places: unknown[] = [body, ...(typeof body === 'object' ? Object.values(body ?? {}) : [])];
+  return places.flatMap((place) => TOKEN_NAMES.map((name) => textField(place, name))).find(Boolean);
+}
 
 class HttpWorkload {
   /** The workload's own functions, and one for each request. */
@@ -155,11 +160,13 @@ class HttpWorkload {
     // The clients of the final operations use the account of the first client.
     const value = client < FINAL_CLIENT_ID ? client : 0;
     const logIn = async (anonymous: HttpClient): Promise<void> => {
-      session.token = undefined;
+      session.credentials = {};
       for (const login of this.#logins) {
         try {
           const response = await anonymous.request(requestOf(login, { value }));
-          session.token = (login.token ?? usualToken)(response) ?? session.token;
+          const token = (login.token ?? usualToken)(response);
+          if (typeof token === 'string') session.credentials = { authorization: `Bearer ${token}` };
+          else session.credentials = token ?? session.credentials;
         } catch (error) {
           const cause = error instanceof HttpError ? error : (error as Error).cause;
           if (login === this.#logins.at(-1) || !(cause instanceof HttpError)) throw error;

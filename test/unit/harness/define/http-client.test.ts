@@ -5,6 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { prngStream } from '../../../../src/base/prng.ts';
 import { defineSystem } from '../../../../src/harness/define/define-system.ts';
 import { HttpSession, NodeHttpClient } from '../../../../src/harness/define/http-client.ts';
+import { withoutRequests } from '../../../../src/harness/define/http-requests.ts';
 
 const { errorOf } = defineSystem({ command: 'app' }).client;
 
@@ -134,4 +135,27 @@ test('a client logs in once, and again after status 401', async () => {
     counts.push(logins);
   }
   expect(counts).toEqual([1, 1, 1, 2]);
+});
+
+test.each([
+  [{}, 'the login gave no token or cookie'],
+  [{ authorization: 'Bearer a' }, 'the header authorization of the login was not accepted'],
+])('status 401 after a login with %j says what was sent', async (credentials, expected) => {
+  const { client } = await serve({ status: 401, body: 'log in' });
+  const scope = scopeOf(false);
+  const logIn = async () => void Object.assign(scope.session, { credentials });
+  await expect(client.within({ ...scope, logIn }).request(write)).rejects.toThrow(expected);
+});
+
+test.each([
+  [undefined, { authorization: 'Bearer a' }],
+  [({ body }) => body.user.key, { authorization: 'Bearer b' }],
+  [({ body }) => ({ 'x-key': body.user.key }), { 'x-key': 'b' }],
+])('later requests have the credentials of the login: %#', async (token, expected) => {
+  const { client, seen } = await serve({ body: { user: { token: 'a', key: 'b' } } });
+  const given = { name: 'a', login: { path: '/login', token }, requests: { write } };
+  const { http } = withoutRequests(defineSystem({ command: 'app' }), given);
+  const context = { client: 0, prng: scopeOf(false).prng, lasting: new Map() };
+  await http.clientFor(client, context, 30_000).request(write);
+  expect(seen[1].headers).toMatchObject(expected);
 });
