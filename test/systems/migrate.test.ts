@@ -24,7 +24,7 @@ export const start = ({ db }) => void (pool = new pg.Pool({ connectionString: db
 export const read = async () => (await pool.query("SELECT * FROM pets WHERE name LIKE 'é%'")).rowCount;`;
 
 /** The test passes if each call of `read` returns `expected`. */
-function project(service, app, expected) {
+function project(service, app, expected, more = '') {
   const outer = scratchFolder();
   const folder = join(outer, 'project');
   mkdirSync(join(folder, 'store'), { recursive: true });
@@ -45,7 +45,7 @@ function project(service, app, expected) {
     import { defineSystem, defineWorkload } from 'umpire/harness';
     import { postgres, redis } from 'umpire/services';
     import { migrate } from './migration.mjs';
-    const system = defineSystem({ module: './app.mjs', uses: { db: ${service} } });
+    const system = defineSystem({ module: './app.mjs', uses: { db: ${service} }, ${more} });
     const read = async (node, op) => assert.equal(await node.invoke(op), ${JSON.stringify(expected)});
     export const workload = defineWorkload(system, {
       name: 'pets', pauseMs: 50, draw: () => ({ f: 'read' }), operations: { read }, check: checkStats,
@@ -78,6 +78,12 @@ test('a command runs once for all runs and worlds, and again after a file has ch
   expect(await run('simulation')).toMatch(/VIOLATION.*401/s);
   expect(migrations()).toBe(3);
 }, 180_000);
+
+test('a command gets the variables of the nodes, with the temporary server', async () => {
+  const service = `postgres({ migrate: 'DATABASE_URL=$OWN_URL node run.mjs && test $CACHE_PORT = 0' }), cache: redis()`;
+  const environment = `environment: ({ db, cache }) => ({ OWN_URL: db.url, CACHE_PORT: String(cache.port) })`;
+  expect(await project(service, COUNT_PETS, 500, environment).run('simulation')).toContain('PASS');
+}, 90_000);
 
 test('a function gets the address of the server', async () => {
   const service = 'postgres({ migrate: ({ url }) => migrate(url) })';

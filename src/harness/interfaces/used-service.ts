@@ -14,11 +14,20 @@ export interface UsedService<Access = unknown, Controls = unknown>
   /** Why it cannot run in this world, or undefined if it can. */
   whyNotIn?(world: WorldName): string | undefined;
   /**
-   * Does the work that all runs of a command share, before the first of them. `folder` is that of the test file, and `name` identifies
-   * the service. A worker loads the file again, and passes the result of the main thread as `known`.
+   * Does the work that all runs of a command share, before the first of them. A worker loads the file again, and passes the result of
+   * the main thread as `known`.
    */
-  prepare?(
-    place: { readonly folder: string; readonly name: string },
-    known?: string,
-  ): Promise<string>;
+  prepare?(place: PreparationPlace, known?: string): Promise<string>;
 }
+
+export interface PreparationPlace {
+  /** The folder of the test file. */
+  readonly folder: string;
+  /** Identifies the service. */
+  readonly name: string;
+  /** Returns the environment of a node that has this access to the service. Its other services are at `NO_SERVICE`. */
+  variablesWith(access: object): Readonly<Record<string, string>>;
+}
+
+/** Nothing can listen at port 0. */
+export const NO_SERVICE = { url: 'tcp://127.0.0.1:0', host: '127.0.0.1', port: 0, password: '' };

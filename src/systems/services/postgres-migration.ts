@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import process from 'node:process';
 import { messageOf } from '../../base/thrown.ts';
 import { clusterFor } from '../../harness/interfaces/planner.ts';
+import { NO_SERVICE, type PreparationPlace } from '../../harness/interfaces/used-service.ts';
 import type { ServiceRun } from '../../harness/interfaces/used-services.ts';
 import { MessageRecorder } from '../../harness/messages/message-trace.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
@@ -38,16 +39,20 @@ const HAS_EFFECT = /^CREATE (?!ROLE postgres;)/m;
 
 async function runCommand(
   command: string | readonly string[],
-  folder: string,
-  { url, host, port, password }: MigrationTarget,
+  { folder, variablesWith }: PreparationPlace,
+  target: MigrationTarget,
 ): Promise<void> {
+  const { url, host, port, password } = target;
+  const { DATABASE_URL: nodeUrl = '', ...ofNode } = variablesWith(target);
   const [program = '', ...words] = typeof command === 'string' ? ['sh', '-c', command] : command;
   const child = spawn(program, words, {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
       ...inheritedVariables(),
-      DATABASE_URL: url,
+      ...ofNode,
+      // The nodes may have another form of this URL, or the URL of another server.
+      DATABASE_URL: nodeUrl.includes(`${host}:${port}`) ? nodeUrl : url,
       PGHOST: host,
       PGPORT: `${port}`,
       PGUSER: 'postgres',
@@ -71,7 +76,7 @@ async function runCommand(
 
 async function migratedDump(
   migration: Migration,
-  folder: string,
+  place: PreparationPlace,
   description: ServiceDescription,
 ): Promise<string> {
   const run: ServiceRun = {
@@ -88,7 +93,7 @@ async function migratedDump(
     const { host, port, password = '' } = server;
     const target = { url: description.urlOf(server), host, port, password };
     if (typeof migration === 'function') await migration(target);
-    else await runCommand(migration, folder, target);
+    else await runCommand(migration, place, target);
     const dump = await dumpOf(server);
     if (HAS_EFFECT.test(dump)) return dump;
     throw new Error('It created nothing. It has to use the server of DATABASE_URL or `url`.');
@@ -111,7 +116,7 @@ function withoutOwnTimes(dump: string, sinceMs: number): string {
 
 function inputsOf(
   migration: Migration,
-  folder: string,
+  { folder, name, variablesWith }: PreparationPlace,
   description: ServiceDescription,
 ): readonly string[] {
   const { image, stepped, program } = description;
@@ -129,8 +134,11 @@ function inputsOf(
   const version =
     image ?? spawnSync('sh', ['-c', stepped?.versionScript ?? ''], { encoding: 'utf8' }).stdout;
   return [
+    name,
     folder,
-    typeof migration === 'function' ? `${migration}` : JSON.stringify(migration),
+    typeof migration === 'function'
+      ? `${migration}`
+      : JSON.stringify([migration, variablesWith(NO_SERVICE)]),
     version,
     // The command of the server has its settings.
     JSON.stringify(program({ host: '', port: 0 })),
@@ -139,14 +147,14 @@ function inputsOf(
 }
 
 /**
- * Returns the path of the dump. `description` is that of an empty server. `name` tells apart two functions with the same text.
+ * Returns the path of the dump. `description` is that of an empty server. The name of the place tells apart two functions with the same text.
  */
 export async function keptMigration(
   migration: Migration,
-  { folder, name }: { readonly folder: string; readonly name: string },
+  place: PreparationPlace,
   description: ServiceDescription,
 ): Promise<string> {
-  const inputs = [name, ...inputsOf(migration, folder, description)];
+  const inputs = inputsOf(migration, place, description);
   const path = keptPath(KEPT_NAME, inputs);
   if (existsSync(path)) {
     utimesSync(path, new Date(), new Date());
@@ -155,9 +163,9 @@ export async function keptMigration(
   removeOldest(KEPT_NAME, MAX_KEPT);
   try {
     const startMs = Date.now();
-    const dump = await migratedDump(migration, folder, description);
+    const dump = await migratedDump(migration, place, description);
     // Most changes of a project leave its migration alone. The earlier dump then stays, so that stored runs still repeat exactly.
-    const first = keptFile(KEPT_NAME, [name, withoutOwnTimes(dump, startMs)], (draft) =>
+    const first = keptFile(KEPT_NAME, [place.name, withoutOwnTimes(dump, startMs)], (draft) =>
       writeFileSync(draft, dump, { mode: 0o600 }),
     );
     utimesSync(first, new Date(), new Date());
