@@ -33,7 +33,9 @@ test.each([
   ],
   ['MessageChannel', 'new MessageChannel()'],
   ['crypto.generateKeyPairSync', "require('crypto').generateKeyPairSync('ed25519')"],
-  ['a hook on require', "require.extensions['.x'] = () => {}"],
+  ['a hook on require', "require.extensions['.js'] = () => {}"],
+  ['require.extensions..cjs', "require.extensions['.cjs'] = () => {}; require('./app.cjs')"],
+  ['require.extensions..cjs', "require.extensions['.cjs'] = () => {}; require('./app')"],
   ['Module._load', "require('module')._load = () => {}"],
   ['Module.prototype.require', 'module.constructor.prototype.require = () => {}'],
   ['a write to', "require('fs').createWriteStream(__filename, { fs: undefined })"],
@@ -57,6 +59,7 @@ test.each([
   ["require('http').starts = (require('http').starts ?? 0) + 1", '1'],
   ["starts = typeof starts === 'number' ? 2 : 1", '1'],
   ['new Date().getHours()', '0'],
+  ["require.extensions['.hbs'] = (require.extensions['.hbs'] ?? 0) + 1", '1'],
   ['CustomEvent.prototype.starts = (CustomEvent.prototype.starts ?? 0) + 1', '1'],
   ["(p = require('util').inspect.prototype).starts = (p.starts ?? 0) + 1", '1'],
 ])('%s does not depend on the host or on earlier runs', async (code, output) => {

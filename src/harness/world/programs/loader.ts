@@ -30,6 +30,7 @@ interface CommonModule {
 interface Registry {
   readonly required: Record<string, CommonModule>;
   readonly linked: Map<string, Linked>;
+  readonly hookedExtensions: Set<string>;
   main?: string;
 }
 
@@ -37,7 +38,7 @@ const registry = perGuest((): Registry => {
   const getBuiltinModule = (id: string): unknown =>
     isBuiltin(id) ? requireModule(idOf(id, '', 'require')) : undefined;
   Object.assign(processObject(), { getBuiltinModule });
-  return { required: Object.create(null), linked: new Map() };
+  return { required: Object.create(null), linked: new Map(), hookedExtensions: new Set() };
 });
 
 const isFile = (id: string): boolean =>
@@ -99,10 +100,37 @@ function instantiate(compiled: Code, file: string): AnyFunction {
 }
 
 /** Node's own loader does not run, so a hook on it would have no effect. */
+const refuseHook = (name: string): never => refuse(`a hook on require (${name})`);
+
 function withoutHooks<T extends object>(name: string, object: T): T {
-  return new Proxy(object, {
-    defineProperty: (_, key) => refuse(`a hook on require (${name}.${String(key)})`),
-  });
+  return new Proxy(object, { defineProperty: (_, key) => refuseHook(`${name}.${String(key)}`) });
+}
+
+/** Template engines register an extension of their own when they load. Such a hook is refused only when a file needs it. */
+function extensionTable(builtIn: object): object {
+  return new Proxy(
+    { ...builtIn },
+    {
+      defineProperty(table, key, descriptor): boolean {
+        if (key in builtIn) refuseHook(`require.extensions.${String(key)}`);
+        registry().hookedExtensions.add(String(key));
+        return Reflect.defineProperty(table, key, descriptor);
+      },
+    },
+  );
+}
+
+function refuseHookedFile(specifier: string, from: string): void {
+  for (const extension of registry().hookedExtensions) {
+    const path = specifier.endsWith(extension) ? specifier : specifier + extension;
+    try {
+      outside(() => resolveModule(path, from, 'require'));
+    } catch {
+      // There is no such file, so Node.js would not call the hook either.
+      continue;
+    }
+    refuseHook(`require.extensions.${extension}`);
+  }
 }
 
 const moduleClass = perGuest((): object => {
@@ -110,7 +138,7 @@ const moduleClass = perGuest((): object => {
   const Module = withoutHooks('Module', own);
   Object.assign(own, {
     ...{ Module, createRequire, _cache: registry().required, _nodeModulePaths: modulePaths },
-    _extensions: withoutHooks('require.extensions', Reflect.get(own, '_extensions')),
+    _extensions: extensionTable(Reflect.get(own, '_extensions') as object),
     prototype: withoutHooks('Module.prototype', { require: refusal('Module.prototype.require') }),
     syncBuiltinESMExports(): void {
       for (const [id, module] of registry().linked) if (isBuiltin(id)) module.run();
@@ -132,6 +160,7 @@ function createRequire(from: string | URL): AnyFunction {
     outside(() => realRequire(file).resolve.paths(specifier));
   const require = (specifier: string): unknown => {
     try {
+      refuseHookedFile(`${specifier}`, file);
       return requireModule(resolve(specifier), file);
     } catch (error) {
       guest().failIfOwn(error);
