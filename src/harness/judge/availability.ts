@@ -5,6 +5,7 @@
 
 import { counted } from '../../base/counted.ts';
 import type { NodeWord } from '../../base/node-word.ts';
+import { shortened } from '../../base/plain-text.ts';
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { clausesOf, inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
@@ -15,6 +16,8 @@ import type { Recording } from '../recording/recording.ts';
 import { countExcusedEnds, excusedEnds } from './disk-notes.ts';
 
 const MAX_REASON_CHARACTERS = 1500;
+const OTHER_ERRORS_MAX = 3;
+const OTHER_ERROR_CHARACTERS = 120;
 /** A program needs some time from an error to its exit. */
 const LAST_ERROR_NS = 2e9;
 
@@ -71,17 +74,39 @@ function circumstanceOf({ restart, loopLength }: ServerExit, word: NodeWord): st
   return restart === 'alone' ? `, while all ${word}s started at once` : '';
 }
 
+/** The error of an exit in one line, and the frames of its stack. */
+function errorOf(exit: ServerExit): { readonly why: string; readonly stack: readonly string[] } {
+  const [error, ...stack] = reasonOf(exit).split(/\n(?=\s+at )/) as [string, ...string[]];
+  return { why: error.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS), stack };
+}
+
+/** The first exit is the headline, so it also tells of the others. Errors that differ only in their numbers count as one. */
+function describeOthers(exits: readonly ServerExit[]): string {
+  if (exits.length === 1) return '';
+  const errors = exits.map((exit) => errorOf(exit).why.replace(/^last words: /, ''));
+  const distinct = new Map(errors.map((error) => [error.replace(/\d+/g, ''), error]));
+  const others = [...distinct.values()].slice(1, 1 + OTHER_ERRORS_MAX);
+  const listed = others.map((error) => shortened(error, OTHER_ERROR_CHARACTERS)).join('; ');
+  return `. The run had ${exits.length} such exits${listed && `, also with: ${listed}`}`;
+}
+
 function anomalyOf(exit: ServerExit, word: NodeWord, advice: string): Anomaly {
   const who = exit.node === CLIENTS ? 'the process of the clients' : `${word} ${exit.node}`;
   const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
-  const [error, ...stack] = reasonOf(exit).split(/\n(?=\s+at )/) as [string, ...string[]];
-  const why = error.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS);
+  const { why, stack } = errorOf(exit);
   const when = `at ${(exit.time / 1e9).toFixed(3)} s`;
   const circumstance = circumstanceOf(exit, word);
   const race = exit.restart === 'alone' ? RACE : '';
+  const error = race + advice === '' ? why : why.replace(/\.$/, '');
   return {
     kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-    ...inClauses(`${who} ${how} ${when}${circumstance}`, `: ${why}`, placeIn(stack), race, advice),
+    ...inClauses(
+      `${who} ${how} ${when}${circumstance}`,
+      `: ${error}`,
+      placeIn(stack),
+      race,
+      advice,
+    ),
     ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
     entries: [],
     time: exit.time,
@@ -95,21 +120,20 @@ export function checkServersLived(
   kinds: readonly FaultKind[] = [],
 ): CheckResult {
   const loops = recording.exits.filter(({ loopLength }) => loopLength !== undefined);
-  const anomalies = recording.exits
-    .filter(({ excuse, isAllowed }) => excuse === undefined && isAllowed !== true)
-    .map((exit): Anomaly => {
-      const loop = loops.find(({ node }) => node === exit.node);
-      const later = `. Later it stayed down after ${loop?.loopLength} crashes in a row`;
-      const advice = adviceAt(exit.time, recording, kinds);
-      const anomaly = anomalyOf(
-        exit,
-        word,
-        loop === undefined || loop === exit ? advice : later + advice,
-      );
-      // A node that stays down may be the reason why data is missing.
-      const isOvercome = exit.restart !== undefined && loops.length === 0;
-      return isOvercome ? { ...anomaly, isOvercome } : anomaly;
-    });
+  const reported = recording.exits.filter(
+    ({ excuse, isAllowed }) => excuse === undefined && isAllowed !== true,
+  );
+  const anomalies = reported.map((exit, index): Anomaly => {
+    const loop = loops.find(({ node }) => node === exit.node);
+    const clauses = [adviceAt(exit.time, recording, kinds)];
+    if (loop !== undefined && loop !== exit)
+      clauses.unshift(`. Later it stayed down after ${loop.loopLength} crashes in a row`);
+    else if (index === 0) clauses.push(describeOthers(reported));
+    const anomaly = anomalyOf(exit, word, clauses.join(''));
+    // A node that stays down may be the reason why data is missing.
+    const isOvercome = exit.restart !== undefined && loops.length === 0;
+    return isOvercome ? { ...anomaly, isOvercome } : anomaly;
+  });
   const looked = recording.events.size;
   const ends = countExcusedEnds(recording);
   return {

@@ -14,8 +14,8 @@ const LEFT_OUT = '… (earlier lines are left out, because the log was too long)
 const KEPT_LINES = 200;
 /** Node.js prints up to ten lines below the message of an uncaught error. */
 const LAST_LINES = 12;
-/** Node.js prints each field of an uncaught error on a line, and a database's errors have many. */
-const FIELD = /^ {2,}(?!why:)[\w$]+: /;
+/** Node.js prints each field of an uncaught error on a line, and a database's errors have many. A field with an error is a cause. */
+const FIELD = /^ {2,}(?!why:)[\w$]+: (?!\w*[Ee]rror: )/;
 /** A frame of JavaScript or Java, or either line of a frame of Go. */
 const STACK_FRAME = /^\s+at |^\t\S+\.(go|s):\d+|^[\w./*()-]+\((0x[\da-f]+\b|[{}?,._ ])*\)$/;
 const ERROR_LINES = 4;

@@ -151,6 +151,20 @@ test('the sentence of a crash has the error and its place, and the story has the
   expect(result.anomalies[0].story).toHaveLength(3);
 });
 
+test('several crashes are counted, and each other error is shown once', () => {
+  const exits = ['Error: a 1.', 'Error: b', 'Error: a 2.', 'Error: b'].map((reason, index) => ({
+    node: 1,
+    time: index * S,
+    code: 1,
+    reason,
+    isCrash: true,
+  }));
+  const result = checkServersLived({ exits, events: new Map(), history: [], faults: [] }, 'node');
+  expect(result.anomalies[0].message).toBe(
+    'node 1 crashed at 0.000 s: Error: a 1. The run had 4 such exits, also with: Error: b',
+  );
+});
+
 test.each([
   ['exit code 3', 3, 'node 2 ended by itself with code 3 at 1.000 s: last words: a; b'],
   ['signal SIGBUS', -1, 'node 2 crashed at 1.000 s: signal SIGBUS; last words: a; b'],

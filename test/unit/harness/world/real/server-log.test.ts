@@ -80,6 +80,17 @@ describe('what a server says', () => {
       ],
       'java.io.IOException: The current epoch is older',
     ],
+    [
+      [
+        'Error',
+        '    at run (query.js:5:2) {',
+        "  name: 'DatabaseError',",
+        '  parent: error: ended',
+        "    severity: 'ERROR',",
+        '}',
+      ],
+      'error: ended',
+    ],
     [['starting', 'Run failed: the disk is full'], 'Run failed: the disk is full'],
     [['store: no such option', "Try 'store --help' for more."], 'store: no such option'],
   ])('the last words are the reason, and not the advice or a wrapper: %j', (lines, words) => {
