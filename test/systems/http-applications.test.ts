@@ -35,7 +35,28 @@ describe('a correct application passes', () => {
   });
 });
 
+test('a query may wait for a table that the nodes create after they listen', async () => {
+  const invariants = { rule: { alwaysEmpty: 'TABLE late' } };
+  const { verdict, sentence } = await simulateRow({ ...QUIET, bug: 'migrates late', invariants });
+  expect(verdict, sentence).toBe('pass');
+});
+
 describe('a broken application gets a violation', () => {
+  test('with the time at which a row that remains has appeared', async () => {
+    const invariants = {
+      rule: { eventuallyEmpty: "SELECT 'open' FROM orders WHERE id = 7 AND NOT shipped" },
+    };
+    const { checks } = await simulateRow({
+      ...QUIET,
+      concurrency: 5,
+      bug: 'skips a job',
+      invariants,
+    });
+    const { anomalies } = checks.find(({ checker }) => checker === 'rule');
+    expect(anomalies[0].message).toMatch(/first seen at [0-2]\.\d+ s/);
+    expect(anomalies[0].time).toBeLessThan(3e9);
+  });
+
   test.each([
     ['checks, then inserts', {}, /^Duplicate: order \d+ .* took effect more than once/],
     ['oversells', {}, /^Invariant broken: the stock is never negative.*units=-\d/s],
@@ -103,4 +124,16 @@ test('a query whose values match no request is a mistake, and not a loss', async
   const { verdict, sentence } = await simulateRow({ ...QUIET, invariants });
   expect(verdict).toBe('harness-error');
   expect(sentence).toContain('no first column is the value of an operation');
+});
+
+test('a query that returns no value of one kind of operation is a mistake, unless `of` names it', async () => {
+  const row = (of) => ({
+    ...QUIET,
+    hasBothWrites: true,
+    invariants: { rule: { exactlyOnce: 'SELECT id FROM orders', of } },
+  });
+  const { verdict, sentence } = await simulateRow(row(undefined));
+  expect(verdict).toBe('harness-error');
+  expect(sentence).toContain("no value of setPrice. Add of: ['order']");
+  expect((await simulateRow(row(['order', 'setPrice']))).verdict).toBe('violation');
 });

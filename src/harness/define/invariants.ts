@@ -64,7 +64,8 @@ function invariantOf(
   const { of, database } = definition;
   const named = of === undefined ? undefined : [of].flat();
   const concerns = (f: string): boolean => named?.includes(f) ?? !isRead(f);
-  return { name, kind: KINDS[member], sql, database, concerns, withinMs };
+  const namesOperations = named !== undefined;
+  return { name, kind: KINDS[member], sql, database, concerns, namesOperations, withinMs };
 }
 
 /** A test that `umpire init` has just written can run, which shows that the application starts. It cannot pass. */

@@ -21,8 +21,17 @@ export interface Invariant {
   readonly database: string | undefined;
   /** True for the operations whose values the query returns, or which may have written its rows. */
   concerns(f: string): boolean;
+  /** The test has named those operations. Otherwise they are all writes. */
+  readonly namesOperations: boolean;
   /** The wait for a system that is still settling ends after so many milliseconds without progress. */
   readonly withinMs: number;
+}
+
+/** A row appeared between the indices `from` and `to` of the history, and was first seen at `timeNs`. */
+export interface Appearance {
+  readonly from: number;
+  readonly to: number;
+  readonly timeNs: number;
 }
 
 /** The note that a run adds to its history for an invariant: its violation, or else the last result of its query. */
@@ -38,8 +47,8 @@ export interface Observation {
   readonly isEarly?: true;
   /** The first rows, unless the data of services must not be stored. */
   readonly sample?: QueryResult;
-  /** For a query that must be empty: the first row appeared between these two indices of the history. */
-  readonly appeared?: readonly [number, number];
+  /** For a query that must be empty: when its first row appeared. */
+  readonly appeared?: Appearance;
   /** For `exactly-once`: the values that operations have sent, each as often as it was returned. */
   readonly values?: readonly string[];
   /** The sent values that the query returned before the first operation. They prove nothing. */

@@ -1,5 +1,6 @@
 /** Checks the result of an invariant's query against the operations of the run. */
 
+import { required } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { property } from '../../base/properties.ts';
@@ -70,7 +71,7 @@ function checkEmpty(
   writes: readonly Operation[],
   { value, time }: Observed,
 ): void {
-  const { count, sample, looks } = value;
+  const { count, sample, looks, appeared } = value;
   findings.looked = kind === 'always-empty' ? looks : 1;
   if (count === 0) return;
   const rows = sample === undefined ? [] : describeRows(sample);
@@ -87,7 +88,8 @@ function checkEmpty(
     `. ${text}`,
   );
   findings.add({
-    time,
+    // A row that remains is found long after the faults that have caused it.
+    time: appeared?.timeNs ?? time,
     ...anomaly(kind === 'always-empty' ? 'rows-found' : ROWS_REMAIN, wording, ...operations),
     property: property('Invariant broken'),
     story: rows,
@@ -97,8 +99,9 @@ function checkEmpty(
 /** Finds the operations that were running when the first row appeared, and among them those whose value or key is in the row. */
 function writersOf(
   writes: readonly Operation[],
-  { appeared: [from, to] = [0, 0], sample, looks }: Observation,
+  { appeared, sample, looks }: Observation,
 ): { readonly operations: readonly Operation[]; readonly text: string } {
+  const { from, to, timeNs } = required(appeared, 'the appearance of the first row');
   if (looks === 1) return { operations: [], text: AT_START };
   const running = writes.filter(
     (one) => one.invoke.index < to && (one.completion?.index ?? to) >= from && !isRefused(one),
@@ -117,7 +120,7 @@ function writersOf(
   if (running.length === 0)
     return { operations: [], text: 'No operation was writing when the row appeared' };
   if (running.length > WRITERS_MAX) {
-    const during = `The row appeared during ${counted(running.length, 'write')}`;
+    const during = `The row was first seen at ${formatTime(timeNs)}, after ${counted(running.length, 'write')}`;
     const advice = 'To see which one wrote it, select a column with the value of the operation';
     return { operations: [], text: `${during}. ${advice}` };
   }
@@ -125,8 +128,22 @@ function writersOf(
   return { operations: running, text: `The row appeared during: ${listed}` };
 }
 
+/** Describes a query that has values of some kinds of operations, and none of another kind. It is probably not about that kind. */
+function describeAbsentKind(
+  writes: readonly Operation[],
+  returned: ReadonlyMap<string, number>,
+): string | undefined {
+  const isReturned = ({ invoke }: Operation): boolean =>
+    returned.has(columnTextOf(invoke.value) ?? '');
+  const present = new Set(writes.filter(isReturned).map(({ f }) => f));
+  const absent = writes.find((one) => isOk(one) && !present.has(one.f));
+  if (absent === undefined || present.size === 0) return undefined;
+  const names = [...present].sort().map((f) => `'${f}'`);
+  return `the query returns no value of ${absent.f}. Add of: [${names.join(', ')}] to the invariant, with ${absent.f} if the query is about it too`;
+}
+
 function checkOnce(
-  { name }: Invariant,
+  { name, namesOperations }: Invariant,
   writes: readonly Operation[],
   { value: observation }: Observed,
 ): CheckResult {
@@ -146,6 +163,11 @@ function checkOnce(
 
   const counts = new Map<string, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const absence = namesOperations || isEarly ? undefined : describeAbsentKind(writes, counts);
+  if (absence !== undefined) {
+    findings.leaveOpen(absence);
+    return { ...result(), isMistake: true };
+  }
   const byValue = new Map<string, Operation[]>();
   for (const write of writes) {
     const value = columnTextOf(write.invoke.value);

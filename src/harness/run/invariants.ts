@@ -6,7 +6,7 @@ import { messageOf } from '../../base/thrown.ts';
 import { duplicatesIn, violationsIn } from '../../checker/findings.ts';
 import { pairLeniently } from '../../checker/pairing.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Invariant, Observation, QueryResult } from '../interfaces/invariant.ts';
+import type { Appearance, Invariant, Observation, QueryResult } from '../interfaces/invariant.ts';
 import type { QueryAnswer, RunningService } from '../interfaces/used-services.ts';
 import { headlineOf } from '../judge/finding-text.ts';
 import { checkInvariant, columnTextOf, describeRows } from '../judge/invariants.ts';
@@ -17,6 +17,7 @@ import { cannotBegin } from './start-phase.ts';
 import { CERTAIN_MS, pauseAfterMs } from './trial-reads.ts';
 
 const EVERY_MS = 500;
+const FIRST_LOOK_MS = 5000;
 const SAMPLE_ROWS = 10;
 /** The time of their first appearance is kept for so many rows of a query. */
 const FOLLOWED_ROWS = 1000;
@@ -36,7 +37,7 @@ class Watch {
   /** The first columns of the rows from before the first operation. */
   #initial: ReadonlySet<string> | undefined;
   /** By the first column of each present row. */
-  #appeared = new Map<string, readonly [number, number]>();
+  #appeared = new Map<string, Appearance>();
   #lastSinceIndex = 0;
 
   constructor(run: Run, invariant: Invariant, query: Query) {
@@ -66,6 +67,15 @@ class Watch {
     };
   }
 
+  /** An application may listen before it has created its tables. */
+  *firstLook(): Task<Observation | undefined> {
+    for (let waitedMs = 0; ; waitedMs += EVERY_MS) {
+      const observation = yield* this.look();
+      if (observation !== undefined || waitedMs >= FIRST_LOOK_MS) return observation;
+      yield* sleep(this.#run.world, EVERY_MS);
+    }
+  }
+
   check(observation: Observation): CheckResult {
     const { recorder, world } = this.#run;
     const { operations } = pairLeniently(recorder.entries);
@@ -88,7 +98,12 @@ class Watch {
   }
 
   #follow({ rows }: QueryResult, sinceIndex: number): Pick<Observation, 'appeared'> {
-    const sinceLastLook = [this.#lastSinceIndex, this.#run.recorder.entries.length] as const;
+    const { recorder, world } = this.#run;
+    const sinceLastLook = {
+      from: this.#lastSinceIndex,
+      to: recorder.entries.length,
+      timeNs: world.nowNs(),
+    };
     const before = this.#appeared;
     const keys = rows.slice(0, FOLLOWED_ROWS).map(([first = '']) => first);
     this.#appeared = new Map(keys.map((key) => [key, before.get(key) ?? sinceLastLook]));
@@ -119,7 +134,7 @@ export class Invariants {
     for (const watch of this.#watches) {
       const { name, kind } = watch.invariant;
       const subject = `the query of the invariant "${name}"`;
-      const observation = yield* this.#run.waitFor(subject, watch.look());
+      const observation = yield* this.#run.waitFor(subject, watch.firstLook());
       if (observation === undefined)
         throw cannotBegin(this.#run, `${subject} fails: ${watch.error}`);
       const { count, sample } = observation;

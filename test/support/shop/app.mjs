@@ -50,6 +50,7 @@ if (BUG === 'seeds twice') {
   const { rowCount } = await pool.query('SELECT FROM orders WHERE id = 900001');
   if (rowCount === 0) await pool.query('INSERT INTO orders VALUES (900001, NULL, true)');
 }
+if (BUG === 'migrates late') setTimeout(() => void pool.query('CREATE TABLE IF NOT EXISTS late ()').catch(() => {}), 1500);
 createServer((request, response) => void respond(request, response)).listen(Number(PORT), HOST);
 
 const skipped = BUG === 'skips a job' ? 'AND id <> 7' : '';

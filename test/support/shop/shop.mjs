@@ -1,4 +1,4 @@
-// The test of app.mjs in the short form. A row may have `bug`, `path`, `password`, `idempotent`, `invariants` and `hasPrices`.
+// The test of app.mjs in the short form. A row may have `bug`, `path`, `password`, `idempotent`, `invariants`, `hasBothWrites` and `hasPrices`.
 import { checkFreshReads } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { postgres } from 'umpire/services';
@@ -29,7 +29,10 @@ export function control(row) {
   if (row.hasPrices !== true) {
     return defineWorkload(system, {
       ...common,
-      requests: { order: { path, body: (id) => ({ id }), idempotent } },
+      requests: {
+        order: { path, body: (id) => ({ id }), idempotent },
+        ...(row.hasBothWrites && { setPrice: { method: 'PUT', path: '/prices/tea', body: (cents) => ({ cents }) } }),
+      },
       invariants: row.invariants ?? usual,
       settleMs: 5000,
     });
