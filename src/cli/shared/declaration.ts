@@ -27,7 +27,7 @@ export function output(command: Command): Command {
 
 export const shrinkBudgetOption = [
   '--shrink-budget <duration>',
-  'time for shrinking the first simulated failure of each property, or 0; default: 15s, 5s with --fail-fast, and 0 for a single run without a test file',
+  'time for shrinking the first simulated failure of each property, or 0; default: 15s or four times the length of a single run, 5s with --fail-fast, and 0 for a single run without a test file',
 ] as const;
 
 const verboseOption = [
