@@ -4,7 +4,15 @@
  * needed to run it again.
  */
 
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { exactText } from '../../base/exact-text.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
@@ -156,6 +164,10 @@ export function createDatedDirectory(root: string, name: string, timeMs: number)
   const stamp = new Date(timeMs).toISOString().replaceAll(':', '').replace('Z', '');
   const parent = join(resolve(root), fileName(name));
   const path = guarded(root, () => {
+    mkdirSync(resolve(root), { recursive: true });
+    // The default folder is inside the user's project. Results in another folder may be meant for a commit.
+    if (basename(resolve(root)) === 'store' && readdirSync(root).length === 0)
+      writeFileSync(join(root, '.gitignore'), '*\n');
     mkdirSync(parent, { recursive: true });
     // Two runs of one name may begin in the same millisecond.
     for (let count = 0; ; count++) {

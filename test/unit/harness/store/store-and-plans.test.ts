@@ -1,4 +1,4 @@
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -114,4 +114,13 @@ test('a file that was cut off is named', () => {
   for (const read of [() => directory.readResult(), () => directory.readHistory()]) {
     expect(codeOf(read)).toBe('damaged-file');
   }
+});
+
+test('Git ignores a new folder `store`, and no other folder of results', () => {
+  mkdirSync(join(root, 'own/store/sources'), { recursive: true });
+  const isIgnored = ['store', 'results', 'own/store'].map((folder) => {
+    createRunDirectory(join(root, folder), 'run', 0);
+    return existsSync(join(root, folder, '.gitignore'));
+  });
+  expect(isIgnored).toEqual([true, false, false]);
 });
