@@ -105,13 +105,8 @@ export const exampleSystems: readonly ExampleSystem[] = [
   { file: 'mariadb-read-skew', workload: 'snapshot', programs: mariadb, ...passes },
   { ...powerLoss, workload: 'everysec', verdict: 'violation', says: /\blost\b/ },
   { ...powerLoss, workload: 'always', ...passes },
-  // Now and then the stream has lost so much that it never elects a leader again.
-  {
-    ...nats,
-    workload: 'power-loss',
-    ...loses,
-    says: /\blost\b|^Unavailable: the nodes did not serve/,
-  },
+  // With this seed each node loses all that it has not flushed. After a torn write NATS may crash or find no leader instead.
+  { ...nats, seed: 'a', workload: 'power-loss', ...loses },
   { ...galera, workload: 'flush', ...passes },
   { ...galera, file: 'galera-isolation', workload: 'sync-wait', ...passes },
   { ...sqlite, workload: 'normal', ...loses },
