@@ -137,3 +137,11 @@ test('a query that returns no value of one kind of operation is a mistake, unles
   expect(sentence).toContain("no value of setPrice. Add of: ['order']");
   expect((await simulateRow(row(['order', 'setPrice']))).verdict).toBe('violation');
 });
+
+test('a kind of operation whose values all arrive late is no mistake', async () => {
+  const exactlyOnce = `SELECT id % 100000 FROM orders
+    WHERE id < 100000 OR now() > pg_postmaster_start_time() + '6 s'`;
+  const invariants = { rule: { exactlyOnce } };
+  const { verdict, sentence } = await simulateRow({ ...QUIET, hasGifts: true, invariants });
+  expect(verdict, sentence).toBe('pass');
+});

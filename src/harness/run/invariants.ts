@@ -79,7 +79,9 @@ class Watch {
   check(observation: Observation): CheckResult {
     const { recorder, world } = this.#run;
     const { operations } = pairLeniently(recorder.entries);
-    return checkInvariant(this.invariant, operations, { value: observation, time: world.nowNs() });
+    // All values of one kind of operation may only be late, so the run waits for them before it calls that a mistake.
+    const invariant = { ...this.invariant, namesOperations: true };
+    return checkInvariant(invariant, operations, { value: observation, time: world.nowNs() });
   }
 
   /** Only values that operations have sent are recorded, because the other rows may come from a dump. */

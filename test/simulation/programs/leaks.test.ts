@@ -1,9 +1,10 @@
 /** What would escape the simulation is named with its file and line, or is simulated. Compression is among the small programs. */
 
 import { once } from 'node:events';
-import { readFileSync, stat } from 'node:fs';
+import { readFileSync, stat, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { dirname, join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { simulate } from '../../../src/harness/world/programs/simulate.ts';
@@ -71,6 +72,13 @@ test.each([
   });
   expect(await outputOf(written(`console.log(${code})`))).toEqual([output]);
   expect(new Date(0).getHours()).toBe(9);
+});
+
+test('a hook for an extension is not refused where Node.js prefers a JavaScript file', async () => {
+  const file = written("require.extensions['.hbs'] = () => {}; console.log(require('./view'))");
+  writeFileSync(join(dirname(file), 'view.js'), "module.exports = 'script'");
+  writeFileSync(join(dirname(file), 'view.hbs'), 'template');
+  expect(await outputOf(file)).toEqual(['script']);
 });
 
 test('a passing seed runs once, and a failing seed twice', async () => {

@@ -1,4 +1,4 @@
-// The test of app.mjs in the short form. A row may have `bug`, `path`, `password`, `idempotent`, `invariants`, `hasBothWrites` and `hasPrices`.
+// The test of app.mjs in the short form. A row may have `bug`, `path`, `password`, `idempotent`, `invariants`, `hasBothWrites`, `hasGifts` and `hasPrices`.
 import { checkFreshReads } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { postgres } from 'umpire/services';
@@ -31,6 +31,7 @@ export function control(row) {
       ...common,
       requests: {
         order: { path, body: (id) => ({ id }), idempotent },
+        ...(row.hasGifts && { gift: { path, body: (id) => ({ id: 100_000 + id }), idempotent } }),
         ...(row.hasBothWrites && { setPrice: { method: 'PUT', path: '/prices/tea', body: (cents) => ({ cents }) } }),
       },
       invariants: row.invariants ?? usual,

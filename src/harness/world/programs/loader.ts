@@ -120,17 +120,30 @@ function extensionTable(builtIn: object): object {
   );
 }
 
-function refuseHookedFile(specifier: string, from: string): void {
-  for (const extension of registry().hookedExtensions) {
-    const path = specifier.endsWith(extension) ? specifier : specifier + extension;
-    try {
-      outside(() => resolveModule(path, from, 'require'));
-    } catch {
-      // There is no such file, so Node.js would not call the hook either.
-      continue;
-    }
-    refuseHook(`require.extensions.${extension}`);
+function canResolve(specifier: string, from: string): boolean {
+  try {
+    outside(() => resolveModule(specifier, from, 'require'));
+    return true;
+  } catch {
+    return false;
   }
+}
+
+/** Resolves the argument of `require`, and refuses a file that needs a hook. Node.js tries the extensions of hooks after its own. */
+function idWithoutHook(specifier: string, from: string): string {
+  const refuseWhere = (needsHook: (extension: string) => boolean): void => {
+    const extension = [...registry().hookedExtensions].find(needsHook);
+    if (extension !== undefined) refuseHook(`require.extensions.${extension}`);
+  };
+  let id: string;
+  try {
+    id = idOf(specifier, from, 'require');
+  } catch (error) {
+    refuseWhere((extension) => canResolve(specifier + extension, from));
+    throw error;
+  }
+  refuseWhere((extension) => id.endsWith(extension));
+  return id;
 }
 
 const moduleClass = perGuest((): object => {
@@ -160,8 +173,7 @@ function createRequire(from: string | URL): AnyFunction {
     outside(() => realRequire(file).resolve.paths(specifier));
   const require = (specifier: string): unknown => {
     try {
-      refuseHookedFile(`${specifier}`, file);
-      return requireModule(resolve(specifier), file);
+      return requireModule(idWithoutHook(specifier, file), file);
     } catch (error) {
       guest().failIfOwn(error);
       throw error;
