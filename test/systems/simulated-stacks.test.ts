@@ -4,8 +4,9 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSyn
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { PRELOAD } from '../../src/harness/interfaces/service-program.ts';
-import { NOWHERE, Stepper } from '../../src/harness/world/stepped/stepper.ts';
-import { BUILDS, C_FOLDER, stepperTools } from '../../src/harness/world/stepped/stepper-tools.ts';
+import { startOrder, visiblePaths } from '../../src/harness/world/stepped/launch.ts';
+import { Stepper } from '../../src/harness/world/stepped/stepper.ts';
+import { buildOf, C_FOLDER, stepperTools } from '../../src/harness/world/stepped/stepper-tools.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 import { example, newFolder, runStack } from '../support/stacks/run.ts';
@@ -73,13 +74,13 @@ test('a power loss can undo all of a large overwrite', () => {
     }`;
   spawnSync('cc', ['-xc', '-', '-o', join(folder, 'overwrite')], { input: source });
   const command = ['sh', '-c', `LD_PRELOAD=$${PRELOAD} exec ${folder}/overwrite`];
-  const stepper = new Stepper(NOWHERE, { command });
+  const stepper = new Stepper({ visible: visiblePaths({ command }) });
   onTestFinished(() => stepper.close());
   mkdirSync(`${stepper.folder}/data`);
-  stepper.exchange(0, [{ kind: 'start' }]);
+  stepper.exchange(0, [startOrder({ command })]);
   stepper.exchange(1e6, []);
   const { ino } = statSync(`${stepper.folder}/data/file`);
-  expect(statSync(`${stepper.folder}/undo/${ino}`).size).toBeGreaterThan(3 << 20);
+  expect(statSync(`${stepper.folder}/.umpire/undo/${ino}`).size).toBeGreaterThan(3 << 20);
 });
 
 test('the addresses that a server sees do not depend on PATH', () => {
@@ -89,10 +90,10 @@ test('the addresses that a server sees do not depend on PATH', () => {
   const command = ['sh', '-c', `LD_PRELOAD=$${PRELOAD} exec ${folder}/address >address.txt`];
   const addresses = ['', `:/${'x'.repeat(300)}`].map((more) => {
     vi.stubEnv('PATH', `${process.env.PATH}${more}`);
-    const stepper = new Stepper(NOWHERE, { command });
+    const stepper = new Stepper({ visible: visiblePaths({ command }) });
     onTestFinished(() => stepper.close());
+    stepper.exchange(0, [startOrder({ command })]);
     vi.unstubAllEnvs();
-    stepper.exchange(0, [{ kind: 'start' }]);
     stepper.exchange(1e6, []);
     return readFileSync(`${stepper.folder}/address.txt`, 'utf8');
   });
@@ -105,11 +106,11 @@ test('a scheduler that may not be executed is refused with the error of the syst
   onTestFinished(() => void Object.assign(tools, { scheduler }));
   Object.assign(tools, { scheduler: join(newFolder(), 'scheduler') });
   writeFileSync(tools.scheduler, readFileSync(scheduler), { mode: 0o600 });
-  expect(() => new Stepper(NOWHERE, { command: ['true'] })).toThrow(/cannot be started: EACCES/);
+  expect(() => new Stepper()).toThrow(/cannot be started: EACCES/);
 });
 
 test('the C files compile without a warning', () => {
-  for (const words of Object.values(BUILDS)) {
+  for (const words of ['scheduler', 'library', 'installer'].map(buildOf)) {
     const { status, stderr } = spawnSync('cc', [...words, '-o', join(newFolder(), 'out')], {
       cwd: C_FOLDER,
       encoding: 'utf8',
@@ -122,9 +123,11 @@ test.each([
   ['sleep 60', 'waits in a call that Umpire does not know'],
   ["sh -c 'while :; do :; done'", 'computes for too long'],
 ])('`%s` never gives its turn back, and ends the step', (command, sentence) => {
-  const stepper = new Stepper(NOWHERE, { command: ['sh', '-c', `exec ${command}`] }, 1000);
+  const stepper = new Stepper({ limitMs: 1000 });
   onTestFinished(() => stepper.close());
-  const last = stepper.exchange(0, [{ kind: 'start' }]).at(-1);
+  const last = stepper
+    .exchange(0, [startOrder({ command: ['sh', '-c', `exec ${command}`] })])
+    .at(-1);
   expect([last.kind, `${last.bytes}`]).toEqual(['failed', sentence]);
 });
 

@@ -1,16 +1,11 @@
 /** A client in any language: a program that reads one request on each line, and answers each with one line of JSON. */
 
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { ASSERTION_FILE } from '../../assertions/sink.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { NETWORK_ERRORS } from '../history/outcome.ts';
-import type { ClientSite } from '../interfaces/client-driver.ts';
+import type { ClientProgram, ClientSite } from '../interfaces/client-driver.ts';
 import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
 import { lastWordOf } from '../output/last-words.ts';
-import { readJsonLines } from '../support/json-lines.ts';
-import { readLogLines } from '../support/log-lines.ts';
-import { inheritedVariables } from '../support/node-variables.ts';
 import { Refused } from './refused.ts';
 
 /** The member `client` of `defineSystem`. */
@@ -37,7 +32,7 @@ const CLOSE_MS = 1000;
 const LAST_LINES = 12;
 
 export class ClientProcess implements CommandClient {
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #program: ClientProgram;
   readonly #site: ClientSite;
   readonly #lastLines: string[] = [];
   /** The requests without an answer, oldest first. */
@@ -68,38 +63,18 @@ export class ClientProcess implements CommandClient {
     }
   }
 
-  private constructor(
-    { command: [program = '', ...args], environment }: ClientCommand,
-    site: ClientSite,
-  ) {
-    const assertions = site.followAssertions?.();
-    const env = {
-      ...inheritedVariables(),
-      PYTHONUNBUFFERED: '1',
-      ...environment,
-      [ASSERTION_FILE]: assertions?.path,
-    };
-    const child = spawn(program, args, { cwd: site.folder, env, detached: true });
-    this.#child = child;
+  private constructor({ command, environment }: ClientCommand, site: ClientSite) {
     this.#site = site;
-    if (child.pid !== undefined) site.watchdog().add(child.pid);
-    child.stdin.on('error', () => {});
-    child.on('error', ({ message }) =>
-      this.#fail(new Error(`the program ${program} cannot be started: ${message}`)),
+    this.#program = site.start(
+      { command, environment: { PYTHONUNBUFFERED: '1', ...environment } },
+      {
+        line: (text) => this.#read(text.replace(/\r$/, '')),
+        log: (text) => this.#print(text),
+        ended: (how) =>
+          this.#fail(new Error(`the client ended (${how}): ${lastWordOf(this.#lastLines)}`)),
+        failed: (text) => this.#fail(new Error(text)),
+      },
     );
-    child.on('exit', (code) => {
-      this.#kill();
-      assertions?.end(code === 0);
-      site.watchdog().remove(child.pid as number);
-    });
-    child.on('close', (code, signal) =>
-      this.#fail(
-        new Error(`the client ended (${signal ?? `code ${code}`}): ${lastWordOf(this.#lastLines)}`),
-      ),
-    );
-    const rest = readJsonLines(child.stdout, (line) => this.#read(line.replace(/\r$/, '')));
-    child.stdout.on('end', () => rest() !== '' && this.#read(rest()));
-    readLogLines(child.stderr, (line) => this.#print(line));
   }
 
   invoke(operation: object): Promise<unknown> {
@@ -107,17 +82,13 @@ export class ClientProcess implements CommandClient {
   }
 
   close(): void {
-    const child = this.#child;
-    child.stdin.end();
-    setTimeout(
-      () => (child.exitCode ?? child.signalCode) === null && this.#kill(),
-      CLOSE_MS,
-    ).unref();
+    this.#program.endInput();
+    setTimeout(() => this.#program.kill(), CLOSE_MS).unref();
   }
 
   async #ask(request: object): Promise<unknown> {
     if (this.#end !== undefined) throw this.#end;
-    this.#child.stdin.write(`${jsonText(request)}\n`);
+    this.#program.write(`${jsonText(request)}\n`);
     const answer = await new Promise<LogFields | Error>((answered) => this.#waiting.push(answered));
     if (answer instanceof Error) throw answer;
     if (answer.type === 'ok') return answer.value;
@@ -152,16 +123,6 @@ export class ClientProcess implements CommandClient {
   #fail(error: Error): void {
     this.#end ??= error;
     for (const answered of this.#waiting.splice(0)) answered(this.#end);
-  }
-
-  /** It also reaches the processes that the program has started. */
-  #kill(): void {
-    try {
-      process.kill(-(this.#child.pid as number), 'SIGKILL');
-    } catch {
-      // They have all ended, or this host has no groups of processes.
-      this.#child.kill('SIGKILL');
-    }
   }
 }
 

@@ -11,6 +11,7 @@ import type {
 } from '../../program/program.ts';
 import type { ClusterSpec } from '../plan/plan.ts';
 import type { NodeAddress } from './node-address.ts';
+import type { NodeProgram } from './node-program.ts';
 import type { ClientObserver } from './world.ts';
 
 export type ClientDriver = CoreDriver | ClientLibrary;
@@ -69,17 +70,33 @@ export interface KnownError {
   readonly reason?: string;
 }
 
-/** What a real world gives a client that is a program of its own. */
+/** A running client that is a program of its own. */
+export interface ClientProgram {
+  /** Writes to its standard input. */
+  write(text: string): void;
+  endInput(): void;
+  /** It has no effect after the end of the program. */
+  kill(): void;
+}
+
+export interface ClientEvents {
+  /** A line of the standard output. */
+  line(text: string): void;
+  /** A line of the standard error. */
+  log(text: string): void;
+  /** `how` is a signal, or an exit code as in `code 1`. */
+  ended(how: string): void;
+  /** The program could not be started. */
+  failed(text: string): void;
+}
+
+/** What a world gives a client that is a program of its own. */
 export interface ClientSite {
-  /** The folder of the test file. */
-  readonly folder: string | undefined;
   /** No fault has begun, so the node is no excuse for silence. */
   readonly isOfSetup: boolean;
-  /** It kills these groups of processes at the end of the run. */
-  watchdog(): { add(group: number): void; remove(group: number): void };
+  /** Starts the program in the folder of the test file. */
+  start(program: NodeProgram, events: ClientEvents): ClientProgram;
   print(line: string): void;
-  /** Returns a new file for the assertions of a program. Call `end` when the program has ended; `hasExited` means the code 0. */
-  followAssertions?(): { readonly path: string; end(hasExited: boolean): void };
   /** Reports a mistake in the test. */
   problem(text: string): void;
 }

@@ -34,3 +34,12 @@ export function exitReason(ending: string, lines: readonly string[]): ExitReason
   const lastWords = lastWordOf(lines);
   return { reason: `${ending}; last words: ${lastWords}`, ending, lastWords };
 }
+
+/** Broken invariant; anything that Node itself ends for. */
+const CRASH_EXIT_CODE = 70;
+const UNEXPECTED_EXIT_CODE = 1;
+
+/** False if the process may have decided to stop. */
+export function endsInCrash(code: number, signal: string | undefined): boolean {
+  return signal !== undefined || code === CRASH_EXIT_CODE || code === UNEXPECTED_EXIT_CODE;
+}

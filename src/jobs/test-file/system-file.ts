@@ -275,11 +275,9 @@ export const fileSourceOf = (load: (path: string) => Promise<SystemFile>): PlanS
   },
 });
 
-function whyNotIn({ uses = {}, client, nodes }: System, world: WorldName): string | undefined {
+function whyNotIn({ uses = {}, nodes }: System, world: WorldName): string | undefined {
   if (nodes.kind === 'module' && (world === 'container' || world === 'running'))
     return 'Its nodes are modules, which Umpire starts as processes of this host.';
-  if (world === 'simulation' && client.kind === 'command')
-    return 'Its clients are programs of their own.';
   for (const [name, service] of Object.entries(uses)) {
     const why = service.whyNotIn?.(world);
     if (why !== undefined) return `It uses the service ${name}: ${why}.`;

@@ -39,8 +39,19 @@ function wordsOfScript(script: string): readonly string[] | undefined {
   return words?.map((word) => word.replace(quoted, (text) => text.slice(1, -1)));
 }
 
+function wordsOf({ command, files = {} }: NodeProgram): readonly string[] {
+  const [first = '', second = '', third] = command;
+  const isShell = /^(ba)?sh$/.test(basename(first));
+  return isShell ? (wordsOfScript((second === '-c' ? third : files[second]) ?? '') ?? []) : command;
+}
+
+/** True if the command only starts Node.js. */
+export function isNodeCommand(node: NodeProgram): boolean {
+  return /^(node|tsx)(\.exe)?$/.test(basename(wordsOf(node)[0] ?? ''));
+}
+
 export function launchOf(node: NodeProgram): Launch {
-  const { command, files = {}, environment = {}, cwd } = node;
+  const { command, environment = {}, cwd } = node;
   const refused = (why: string): HarnessError =>
     new HarnessError(
       'not-simulated',
@@ -48,15 +59,11 @@ export function launchOf(node: NodeProgram): Launch {
       'Use --world process.',
       why,
     );
-  const [first = '', second = '', third] = command;
-  const isShell = /^(ba)?sh$/.test(basename(first));
-  const words = isShell ? wordsOfScript((second === '-c' ? third : files[second]) ?? '') : command;
-  const [program = '', ...argv] = words ?? [];
-  if (!/^(node|tsx)(\.exe)?$/.test(basename(program))) {
+  const [program = '', ...argv] = wordsOf(node);
+  if (!isNodeCommand(node))
     throw refused(
-      'A simulation runs only `node FILE ARGUMENTS`, also as the one line of a shell script.',
+      'A node that first started as `node FILE ARGUMENTS` has to start like that again.',
     );
-  }
   let hasHooks = basename(program).startsWith('tsx');
   while (argv[0]?.startsWith('-')) {
     const option = argv.splice(0, argv[0] === '--import' ? 2 : 1).join('=');

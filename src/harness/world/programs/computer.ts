@@ -21,6 +21,7 @@ export interface ComputerOptions
 export type Launch = Pick<GuestOptions, 'argv' | 'environment' | 'cwd' | 'uid' | 'isPlainNode'>;
 
 export class Computer {
+  readonly options: ComputerOptions;
   readonly machine: Machine;
   readonly files: FileSystem;
   /** All computers of its machine, itself included. */
@@ -28,7 +29,6 @@ export class Computer {
   /** Undefined while no process runs. */
   guest: Guest | undefined;
   readonly #site: Surroundings;
-  readonly #options: ComputerOptions;
   readonly #losses: Prng;
   readonly #clock: { offsetMs: number; ratePerMille: number; sinceUs: number };
   #starts = 0;
@@ -39,7 +39,7 @@ export class Computer {
   constructor(site: Surroundings, options: ComputerOptions) {
     const { hostname, disk = 'ordered', beside } = options;
     this.#site = site;
-    this.#options = options;
+    this.options = options;
     this.sharers = beside?.sharers ?? [];
     this.sharers.push(this);
     site.cleanups.add(() => this.guest?.end());
@@ -188,7 +188,7 @@ export class Computer {
     site.network.powerOn(machine);
     this.#onStopped = undefined;
     this.guest = new Guest({
-      ...this.#options,
+      ...this.options,
       ...launch,
       ...{ site, machine, files, isResident },
       start: ++this.#starts,
@@ -200,7 +200,7 @@ export class Computer {
           this.guest = undefined;
         }
         const isExcused = this.#onStopped !== undefined && (this.#mayCrash || !exit.isCrash);
-        if (!isExcused) this.#options.onExit(exit);
+        if (!isExcused) this.options.onExit(exit);
         this.#onStopped?.();
       },
     });

@@ -57,6 +57,8 @@ export interface ProgramExit {
   readonly reason: string;
   /** An uncaught exception or an unhandled rejection. */
   readonly isCrash: boolean;
+  /** It is the exit of a real process, so `reason` has only its code or signal. */
+  readonly isOfProcess?: true;
 }
 
 export interface GuestOptions {

@@ -2,8 +2,8 @@
 
 import dns from 'node:dns';
 import { isIPv6, type Server, type Socket } from 'node:net';
+import { covered, freePort, isTaken, keyOf, keyOfFile } from '../simulation/addresses.ts';
 import type { Accept } from '../simulation/network.ts';
-import { covered, freePort, isTaken, keyOf, keyOfFile, teller } from './addresses.ts';
 import { binding } from './bindings.ts';
 import { lookup } from './dns.ts';
 import { socketFileAt } from './file-paths.ts';
@@ -14,6 +14,7 @@ import type { AnyFunction, Patches } from './patches.ts';
 import { methodsOf, refusal } from './refusals.ts';
 import { SocketHandle } from './socket-handle.ts';
 import { errnoOf } from './system-error.ts';
+import { teller } from './teller.ts';
 
 /** Without a port, `address` is the path of a Unix socket. */
 type Bound = readonly [address: string, port?: number, flags?: number];

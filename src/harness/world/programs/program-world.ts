@@ -1,4 +1,4 @@
-/** The simulation world for a test file whose nodes are ordinary Node programs. */
+/** The simulation world for a test file whose nodes are ordinary programs. */
 
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -32,14 +32,18 @@ import { readableOutput } from '../shared/listeners.ts';
 import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
 import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
-import { launchOf } from './command.ts';
+import { whyNoStepper } from '../stepped/stepper.ts';
+import { isNodeCommand, launchOf } from './command.ts';
 import { Computer, type ComputerOptions } from './computer.ts';
 import { patchGlobals } from './globals.ts';
-import { runMain } from './loader.ts';
+import type { Guest } from './guest.ts';
+import { guestHost, hostFor, type ProgramHost } from './program-host.ts';
 import { SimulatedModule } from './simulated-module.ts';
 import { ProgramServiceSite } from './simulated-service.ts';
 import { Site, type SiteOptions } from './site.ts';
-import { ask, TestProcess } from './test-process.ts';
+import { SteppedClient } from './stepped-client.ts';
+import { notSimulated } from './stepped-program.ts';
+import { TestProcess } from './test-process.ts';
 import { versionsOf } from './versions.ts';
 
 export interface ProgramWorldOptions
@@ -71,7 +75,10 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   /** Empty unless the nodes are modules. */
   readonly #modules: readonly SimulatedModule[] = [];
   readonly #starts = new Map<number, NodeStarts>();
+  readonly #hosts = new Map<number, ProgramHost>();
   readonly #test: TestProcess;
+  readonly #testGuest: Guest;
+  #clientPrograms = 0;
   #addresses: readonly NodeAddress[];
   #isInstalled = false;
   #afterStop: (() => void) | undefined;
@@ -115,6 +122,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     for (const [index, { machine }] of this.#computers.entries())
       tracer?.follow(machine, index + 1, `node ${index + 1}`);
     const test = clients.startResident(process.cwd());
+    this.#testGuest = test;
     this.#test = new TestProcess(test, system, () => this.#addresses);
     if (system.nodes.kind !== 'module') return;
     const file = realpathSync(resolve(options.folder ?? '.', system.nodes.module));
@@ -182,13 +190,26 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       diskRulesOf(this.#options.system) !== 'strict'
     ) {
       this.#isInstalled = true;
-      for (const { files } of this.#computers) files.flushAll();
+      for (const host of this.#hosts.values()) host.flushAll();
     }
     return missing;
   }
 
   connect(spec: ClientSpec): WorldClient {
-    return this.#test.connect(spec);
+    const source = spec.id < 0 ? 'setup' : `client ${spec.id}`;
+    return this.#test.connect(spec, {
+      isOfSetup: spec.id < 0,
+      start: (program, events) =>
+        new SteppedClient({
+          site: this.#site,
+          test: this.#testGuest,
+          name: `the client program ${++this.#clientPrograms}`,
+          program: { ...program, cwd: resolve(this.#options.folder ?? '.') },
+          events,
+        }),
+      print: (line) => this.emit('output', { node: CLIENTS, line, source }),
+      problem: (text) => this.emit('problem', text),
+    });
   }
 
   protected override carryOut(injection: Injection, done: Done): void {
@@ -207,9 +228,9 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       done();
     };
     const signal = ({ action, node }: { action: string; node: number }, done: Done): void => {
-      const { guest } = this.#computer(node);
-      guest?.setPaused(action === 'pause');
-      done(guest === undefined ? `node ${node} does not run` : undefined);
+      const host = this.#host(node);
+      if (host.isRunning()) host.setPaused(action === 'pause');
+      done(host.isRunning() ? undefined : `node ${node} does not run`);
     };
     const ofProcess: Pick<Steps<'kill'>, 'undo' | 'probe'> = {
       undo: ({ node, variant }, done) => done(this.#startNode(node, variant)),
@@ -244,23 +265,23 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       kill: {
         ...ofProcess,
         apply: ({ node, graceMs, isForced, afterChanges }, done) => {
-          const computer = this.#computer(node);
-          if (computer.guest === undefined) done(`node ${node} does not run`);
-          else if (graceMs === undefined) computer.kill(done, afterChanges);
+          const host = this.#host(node);
+          if (!host.isRunning()) done(`node ${node} does not run`);
+          else if (graceMs === undefined) host.kill(done, afterChanges);
           else {
             this.#modules[node - 1]?.drain();
-            computer.stop(graceMs, done, isForced);
+            host.stop(graceMs, done, isForced);
           }
         },
       },
       'power-loss': {
         ...ofProcess,
-        apply: ({ node, afterChanges }, done) => this.#computer(node).losePower(done, afterChanges),
+        apply: ({ node, afterChanges }, done) => this.#host(node).losePower(done, afterChanges),
       },
       pause: { apply: signal, undo: signal, probe: ofProcess.probe },
       'set-clock': {
         apply: ({ node, offsetMs, ratePerMille }, done) => {
-          this.#computer(node).setClock(offsetMs, ratePerMille);
+          this.#host(node).setClock(offsetMs, ratePerMille);
           done();
         },
         probe: ({ probe, node }, done) => this.#probeProgram(probe, node, done),
@@ -305,33 +326,18 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     );
   }
 
-  /** A callback in the program's own event loop reads the globals that the program reads. */
   #probeProgram(
     probe: 'process' | 'clock',
     node: number,
     done: (result: ProbeResult) => void,
   ): void {
-    const { guest } = this.#computer(node);
-    const { queue, epochMs } = this.#site;
-    const silent = (): void =>
-      done(
-        probe === 'clock'
-          ? { probe, wallOffsetMs: Number.NaN, monotonicDriftMs: 0 }
-          : { probe, state: guest?.isDead === false ? 'paused' : 'dead' },
-      );
-    if (guest === undefined) {
-      this.schedule(0, silent);
-      return;
-    }
-    const read = (): ProbeResult =>
-      probe === 'process'
-        ? { probe, state: 'running' }
-        : {
-            probe,
-            wallOffsetMs: Date.now() - epochMs - Math.floor(queue.nowUs / 1000),
-            monotonicDriftMs: performance.now() - (queue.nowUs - guest.startUs) / 1000,
-          };
-    ask(guest, PROBE_MS, read, (answer) => ('value' in answer ? done(answer.value) : silent()));
+    const host = this.#host(node);
+    host.readClocks(PROBE_MS, (errors) => {
+      if (probe === 'clock')
+        done({ probe, ...(errors ?? { wallOffsetMs: Number.NaN, monotonicDriftMs: 0 }) });
+      else if (errors !== undefined) done({ probe, state: 'running' });
+      else done({ probe, state: host.isRunning() ? 'paused' : 'dead' });
+    });
   }
 
   #lastLines(node: number): readonly string[] {
@@ -360,10 +366,11 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       ...names,
       disk: diskRulesOf(this.#options.system),
       print: (line) => this.emit('output', { node, line }),
-      onExit: (exit) => {
+      onExit: ({ isOfProcess, ...exit }) => {
         const output = this.#lastLines(node).slice(-30);
-        // The reason of a crash is its error already.
-        const why = exit.isCrash || output.length === 0 ? {} : exitReason(exit.reason, output);
+        // The reason of a guest's crash is its error already.
+        const isExplained = exit.isCrash && isOfProcess === undefined;
+        const why = isExplained || output.length === 0 ? {} : exitReason(exit.reason, output);
         this.emit('exit', { node, time: this.nowNs(), ...exit, ...why, output });
       },
     });
@@ -375,11 +382,15 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     return computer;
   }
 
-  /** Throws if a command is not that of a Node program. With `uses` the commands are known only in the run. */
+  /** Throws if a command cannot be simulated. With `uses` the commands are known only in the run. */
   checkCommands(): void {
     const { uses, nodes } = this.#options.system;
     if (uses !== undefined || nodes.kind === 'module') return;
-    for (const { node } of this.#addresses) launchOf(this.#startsOf(node).first);
+    const programs = this.#addresses.map(({ node }) => this.#startsOf(node).first);
+    for (const program of programs.filter(isNodeCommand)) launchOf(program);
+    const other = programs.find((program) => !isNodeCommand(program));
+    const lack = other && whyNoStepper();
+    if (other !== undefined && lack !== undefined) throw notSimulated(other, lack);
   }
 
   #startsOf(node: number): NodeStarts {
@@ -392,21 +403,31 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       withAbsoluteCwd(program(self, this.#addresses, plan.cluster, start), folder),
     );
     this.#starts.set(node, starts);
-    this.#computer(node).install(starts.first.files);
     return starts;
+  }
+
+  #host(node: number): ProgramHost {
+    const known = this.#hosts.get(node);
+    if (known !== undefined) return known;
+    const computer = this.#computer(node);
+    const { first } = this.#startsOf(node);
+    const isModule = this.#modules.length > 0;
+    const host = isModule ? guestHost(this.#site, computer) : hostFor(this.#site, computer, first);
+    this.#hosts.set(node, host);
+    host.install(first.files);
+    return host;
   }
 
   /** Returns why it failed. */
   #startNode(node: number, variant?: string): string | undefined {
-    const computer = this.#computer(node);
-    if (computer.guest !== undefined) return `node ${node} runs already`;
     try {
+      const host = this.#host(node);
+      if (host.isRunning()) return `node ${node} runs already`;
       const starts = this.#startsOf(node);
       const program = starts.next(variant);
-      computer.install(program.files);
+      host.install(program.files);
       const module = this.#modules[node - 1];
-      if (module === undefined)
-        computer.start(launchOf({ ...program, files: starts.texts }), runMain);
+      if (module === undefined) host.start({ ...program, files: starts.texts });
       else module.start(program.environment ?? {});
       return undefined;
     } catch (error) {

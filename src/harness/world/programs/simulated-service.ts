@@ -1,4 +1,4 @@
-/** Runs the Node program or the real server of a service on a simulated machine. The network itself has the faults of its links. */
+/** Runs the program or the real server of a service on a simulated machine. The network itself has the faults of its links. */
 
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
@@ -11,10 +11,9 @@ import type {
 import type { Machine } from '../simulation/network.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { SteppedServer } from '../stepped/stepped-server.ts';
-import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
 import type { Guest } from './guest.ts';
-import { runMain } from './loader.ts';
+import { hostFor } from './program-host.ts';
 import type { Site } from './site.ts';
 import { ask } from './test-process.ts';
 
@@ -56,29 +55,29 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     });
     const { machine } = computer;
     const program = programAt(machine.address);
-    const launch = launchOf(program);
-    computer.install(program.files);
-    computer.start(launch, runMain);
+    const host = hostFor(this.#site, computer, program);
+    host.install(program.files);
+    host.start(program);
     return {
       ...this.#placeOf(machine, port),
       change: (change, done) => {
         const { action } = change;
-        if (action === 'power-loss') return computer.losePower(done);
+        if (action === 'power-loss') return host.losePower(done);
         if (action === 'kill') {
           const { graceMs } = change;
-          return graceMs === undefined ? computer.kill(done) : computer.stop(graceMs, done, true);
+          return graceMs === undefined ? host.kill(done) : host.stop(graceMs, done, true);
         }
-        if (action !== 'start') computer.guest?.setPaused(action === 'pause');
-        else if (computer.guest === undefined) computer.start(launch, runMain);
+        if (action !== 'start') host.setPaused(action === 'pause');
+        else if (!host.isRunning()) host.start(program);
         this.schedule(0, done);
       },
       isPaused(done): void {
-        if (computer.guest === undefined) done(false);
-        else ask(computer.guest, SILENCE_MS, Boolean, (answer) => done('error' in answer));
+        if (host.isRunning()) host.readClocks(SILENCE_MS, (errors) => done(errors === undefined));
+        else done(false);
       },
       isServing: (done) => {
         const isServing = machine.listeners.has(port);
-        if (isServing && !hasServed) computer.files.flushAll();
+        if (isServing && !hasServed) host.flushAll();
         hasServed ||= isServing;
         this.schedule(0, () => done(isServing));
       },

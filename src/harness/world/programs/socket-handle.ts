@@ -2,33 +2,33 @@
 
 import { isIPv6 } from 'node:net';
 import { formatCount } from '../../../base/counted.ts';
-import type { Scheduled } from '../simulation/event-queue.ts';
-import {
-  type CloseCode,
-  MAX_SOCKETS_PER_MACHINE,
-  type SocketOwner,
-  type Socket as Wire,
-} from '../simulation/network.ts';
 import {
   covered,
+  dialled,
   type Endpoint,
   freePort,
   isLoopback,
   isTaken,
   keyOfFile,
   keyToDial,
-  teller,
   withoutMapping,
-} from './addresses.ts';
+} from '../simulation/addresses.ts';
+import type { Scheduled } from '../simulation/event-queue.ts';
+import {
+  type CloseCode,
+  CONNECT_TIMEOUT_MS,
+  MAX_SOCKETS_PER_MACHINE,
+  type SocketOwner,
+  type Socket as Wire,
+} from '../simulation/network.ts';
 import { type NativeRequest, reportRead, reportWrite } from './bindings.ts';
 import { socketFileAt } from './file-paths.ts';
 import type { Guest } from './guest.ts';
 import { isError, movedBytes, type OddResult } from './odd-results.ts';
 import type { AnyFunction } from './patches.ts';
 import { errnoOf } from './system-error.ts';
+import { teller } from './teller.ts';
 
-/** As long as Linux repeats a SYN. */
-const CONNECT_TIMEOUT_MS = 127_000;
 const READ_BYTES = 64 * 1024;
 /** Bytes that have waited longer are never split. */
 const FRESH_US = 200;
@@ -37,9 +37,6 @@ const PROBES = 10;
 
 type Written = number | NativeRequest;
 type Complete = (status: number) => void;
-
-/** Both ends of each connection, as its dialler sees them. */
-const dialled = new WeakMap<Wire, readonly [local: Endpoint, remote: Endpoint]>();
 
 export class SocketHandle {
   onread: AnyFunction | undefined = undefined;

@@ -6,6 +6,7 @@ import { inspect } from 'node:util';
 import { assert } from '../../../base/assert.ts';
 import { type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { ClientSite } from '../../interfaces/client-driver.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { askedRolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
@@ -115,7 +116,7 @@ export class TestProcess {
     );
   }
 
-  connect(spec: ClientSpec): WorldClient {
+  connect(spec: ClientSpec, site: ClientSite): WorldClient {
     const guest = this.#guest;
     const { queue } = guest.site;
     const library = this.#system.client;
@@ -123,6 +124,7 @@ export class TestProcess {
     const client = new LibraryClient({
       spec,
       library,
+      site,
       nodes: this.#nodes(),
       monotonicMs: () => Math.floor(queue.nowUs / 1000),
     });

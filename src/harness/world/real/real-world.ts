@@ -69,6 +69,7 @@ import { modeResultOf } from '../shared/ensemble.ts';
 import { ASSERTIONS, AssertionFiles } from './assertion-files.ts';
 import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
+import { startClientProgram } from './client-program.ts';
 import { EventTail } from './event-tail.ts';
 import { LagMeter } from './lag-meter.ts';
 import { LibraryClient } from './library-client.ts';
@@ -365,13 +366,15 @@ export abstract class RealWorld extends BaseWorld implements World {
     const name = spec.id < 0 ? 'setup' : `client ${spec.id}`;
     const site: ClientSite = {
       isOfSetup: spec.id < 0,
-      folder: this.#options.folder,
-      watchdog: () => this.watchdog(),
-      print: (line) => this.#print(name, line),
-      followAssertions: () => {
+      start: (program, events) => {
         const path = resolve(this.directory, `client-${++this.#clientPrograms}-${ASSERTIONS}`);
-        return { path, end: this.#assertions.follow(path, name) };
+        return startClientProgram(program, events, {
+          folder: this.#options.folder,
+          watchdog: this.watchdog(),
+          assertions: { path, end: this.#assertions.follow(path, name) },
+        });
       },
+      print: (line) => this.#print(name, line),
       problem: (text) => this.emit('problem', text),
     };
     const client =

@@ -6,7 +6,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { shortened, withoutColours } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
-import { exitReason, processEnding } from '../../output/last-words.ts';
+import { endsInCrash, exitReason, processEnding } from '../../output/last-words.ts';
 import { isDiskFull, MAKE_SPACE } from '../../support/temporary-folder.ts';
 
 const FILE_BYTES = 16_000_000;
@@ -21,9 +21,6 @@ const STACK_FRAME = /^\s+at |^\t\S+\.(go|s):\d+|^[\w./*()-]+\((0x[\da-f]+\b|[{}?
 const ERROR_LINES = 4;
 const ERROR_LINE =
   /\b(ERROR|FATAL|PANIC|FTL|ERR)\b|^\w*(Error|error|panic|fatal):|[["=](error|fatal|panic)\b/;
-/** Broken invariant; anything that Node itself ends for. */
-const CRASH_EXIT_CODE = 70;
-const UNEXPECTED_EXIT_CODE = 1;
 /** pino's number for `warn`. */
 const WARN_LEVEL = 40;
 
@@ -91,8 +88,7 @@ export class ServerLog {
   describeExit(node: number, code: number, signal: string | undefined): Omit<ServerExit, 'time'> {
     const ending = processEnding(code, signal);
     const why = exitReason(ending, this.#lastWarnings());
-    const isCrash =
-      signal !== undefined || code === CRASH_EXIT_CODE || code === UNEXPECTED_EXIT_CODE;
+    const isCrash = endsInCrash(code, signal);
     this.remember(`the process ended: ${ending}`);
     this.#warningsSinceExit = 0;
     const errors = this.#earlierErrors.splice(0);

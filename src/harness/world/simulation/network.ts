@@ -110,6 +110,8 @@ const WINDOW_BYTES = 256 * 1024;
 const RETRANSMISSION_US = 200_000;
 const MAX_BACKOFF_US = 8_000_000;
 const SYN_RETRY_US = 1_000_000;
+/** As long as Linux repeats a SYN. */
+export const CONNECT_TIMEOUT_MS = 127_000;
 export const MAX_SOCKETS_PER_MACHINE = 4096;
 /** How often a segment that is on its way when its connection breaks arrives in part. */
 const PARTIAL_PER_MILLE = 500;
@@ -387,6 +389,10 @@ export class Network {
       return isListening ? accept(self, remote) : undefined;
     };
     socket.establish();
+  }
+
+  hasMachineAt(address: string): boolean {
+    return this.#machines.has(address);
   }
 
   hasDialled(from: Machine, to: Machine): boolean {

@@ -5,8 +5,9 @@ import { deserialize, serialize } from 'node:v8';
 import type { SteppedProgram } from '../../interfaces/service-program.ts';
 import { lastWordOf } from '../../output/last-words.ts';
 import { keptFile } from '../../support/kept-files.ts';
+import { startOrder, visiblePaths } from './launch.ts';
 import { filesBelow } from './server-disk.ts';
-import { describeFailure, NOWHERE, Stepper } from './stepper.ts';
+import { describeFailure, Stepper } from './stepper.ts';
 import { stepperTools } from './stepper-tools.ts';
 
 export interface Installation {
@@ -36,11 +37,12 @@ export function installationOf(program: SteppedProgram): Installation {
 
 function installed(program: SteppedProgram): Installation['files'] {
   const command = ['sh', '-c', `export LD_PRELOAD=$PWD/installer.so\n${program.installScript}`];
-  const stepper = new Stepper(NOWHERE, { ...program.program(NOWHERE), command }, INSTALL_MS);
+  const launch = { ...program.program({ host: '0.0.0.0', port: 0 }), command };
+  const stepper = new Stepper({ visible: visiblePaths(launch), limitMs: INSTALL_MS });
   try {
     writeFiles(stepper.folder, []);
     copyFileSync(stepperTools().installer, `${stepper.folder}/installer.so`);
-    const records = stepper.exchange(0, [{ kind: 'start' }]);
+    const records = stepper.exchange(0, [startOrder(launch)]);
     const end = records.find(({ kind }) => kind === 'ended' || kind === 'failed');
     if (end?.kind === 'failed') throw new Error(`its installation ${describeFailure(end)}`);
     const log = records.map(({ bytes }) => bytes).join('');

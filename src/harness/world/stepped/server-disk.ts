@@ -1,14 +1,16 @@
-/** Lets the real files of a stopped server lose their power. The undo logs of machine.c say which of their bytes are not flushed. */
+/** Lets the real files of a stopped server lose their power. The undo logs of native/disk.c say which of their bytes are not flushed. */
 import { lstatSync, readdirSync, readFileSync, rmSync, type Stats, writeFileSync } from 'node:fs';
 import type { Prng } from '../../../base/prng.ts';
 import { Crash, drawFates, USUAL_CHANCES } from '../disk/crash-model.ts';
 import { FileData } from '../disk/file-data.ts';
+import { OWN_FOLDER } from './launch.ts';
 
 const ENTRY_BYTES = 16;
 
 /** Everything below a folder in `root`, in an order that is the same on each host. */
 export function* filesBelow(root: string, folder: string): Generator<readonly [string, Stats]> {
   for (const name of readdirSync(`${root}/${folder}`).sort()) {
+    if (name === OWN_FOLDER) continue;
     const path = `${folder}/${name}`;
     const stats = lstatSync(`${root}/${path}`);
     yield [path, stats];
@@ -18,29 +20,38 @@ export function* filesBelow(root: string, folder: string): Generator<readonly [s
 
 export class ServerDisk {
   readonly #root: string;
+  readonly #undo: string;
   /** By inode, for files that have not been flushed since `flushAll`. */
   #flushedBytes = new Map<number, number>();
 
   constructor(root: string) {
     this.#root = root;
+    this.#undo = `${root}/${OWN_FOLDER}/undo`;
   }
 
   flushAll(): void {
     const files = Array.from(
-      filesBelow(this.#root, 'data'),
+      filesBelow(this.#root, '.'),
       ([, { ino, size }]) => [ino, size] as const,
     );
     this.#flushedBytes = new Map(files);
-    for (const name of readdirSync(`${this.#root}/undo`)) rmSync(`${this.#root}/undo/${name}`);
+    for (const name of readdirSync(`${this.#undo}`)) rmSync(`${this.#undo}/${name}`);
+  }
+
+  /** For a file that the harness has written. */
+  flush(path: string): void {
+    const { ino, size } = lstatSync(`${this.#root}/${path}`);
+    this.#flushedBytes.set(ino, size);
+    rmSync(`${this.#undo}/${ino}`, { force: true });
   }
 
   /** All names survive, which is one outcome of the crash model. Afterwards everything is durable. */
   losePower(prng: Prng): void {
     const crash = new Crash(drawFates(prng, USUAL_CHANCES), 'ordered');
-    const logged = new Set(readdirSync(`${this.#root}/undo`));
-    for (const [name, stats] of filesBelow(this.#root, 'data')) {
+    const logged = new Set(readdirSync(`${this.#undo}`));
+    for (const [name, stats] of filesBelow(this.#root, '.')) {
       const log = logged.has(`${stats.ino}`)
-        ? readFileSync(`${this.#root}/undo/${stats.ino}`)
+        ? readFileSync(`${this.#undo}/${stats.ino}`)
         : undefined;
       const { flushedBytes = this.#flushedBytes.get(stats.ino) ?? 0, replaced } = entriesIn(log);
       if (!stats.isFile() || (replaced.length === 0 && stats.size <= flushedBytes)) continue;

@@ -1,6 +1,6 @@
 /** Compiles the scheduler and the libraries of this folder at their first use. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { projectRoot } from '../../../build/installation.ts';
@@ -12,21 +12,46 @@ export interface StepperTools {
   readonly installer: string;
 }
 
-export const C_FOLDER = join(projectRoot, 'src/harness/world/stepped');
+export const C_FOLDER = join(projectRoot, 'src/harness/world/stepped/native');
 /** The library defines functions of the C library, so the compiler must not put in its own forms of them. */
-const FLAGS = ['-O2', '-Wall', '-Wextra', '-U_FORTIFY_SOURCE', '-fno-builtin'];
-export const BUILDS: Readonly<Record<keyof StepperTools, readonly string[]>> = {
-  scheduler: [...FLAGS, 'scheduler.c'],
-  library: [...FLAGS, '-shared', '-fPIC', 'turns.c', 'machine.c', '-ldl', '-pthread'],
-  installer: [...FLAGS, '-shared', '-fPIC', 'installer.c'],
-};
+const FLAGS = [
+  '-O2',
+  '-Wall',
+  '-Wextra',
+  '-U_FORTIFY_SOURCE',
+  '-fno-builtin',
+  '-fno-strict-aliasing',
+];
+const SHARED = ['-shared', '-fPIC'];
+/** It has to handle the system calls of all other constructors, and must not look up a symbol in a signal handler. */
+const FIRST = ['-fvisibility=hidden', '-Wl,-z,initfirst,-z,now'];
+const sourcesIn = (folder: string): string[] =>
+  readdirSync(join(C_FOLDER, folder))
+    .sort()
+    .map((name) => `${folder}/${name}`);
+
+/** The arguments of the compiler. */
+export function buildOf(name: keyof StepperTools): string[] {
+  if (name === 'installer') return [...FLAGS, ...SHARED, 'installer.c'];
+  const sources = sourcesIn(name).filter((file) => file.endsWith('.c'));
+  return [...FLAGS, ...sources, ...(name === 'library' ? [...SHARED, ...FIRST, '-ldl'] : [])];
+}
+
+const compilerName = (): string => process.env.CC || 'cc';
+
+/** The name of a system call, from the headers of this host. */
+export function nameOfCall(number: number): string {
+  const words = ['-E', '-dM', '-include', 'sys/syscall.h', '-xc', '/dev/null'];
+  const { stdout } = spawnSync(compilerName(), words, { encoding: 'utf8' });
+  return new RegExp(`^#define __NR_(\\w+) ${number}$`, 'm').exec(stdout)?.[1] ?? `number ${number}`;
+}
 
 function compiled(name: keyof StepperTools, libc: string): string {
-  const words = BUILDS[name];
-  const files = ['shared.h', ...words.filter((word) => word.endsWith('.c'))];
+  const words = buildOf(name);
+  const files = name === 'installer' ? ['installer.c'] : ['shared.h', ...sourcesIn(name)];
   const sources = files.map((file) => readFileSync(join(C_FOLDER, file), 'utf8'));
   return keptFile(name, [process.arch, libc, ...words, ...sources], (path) => {
-    const compiler = process.env.CC || 'cc';
+    const compiler = compilerName();
     const { error, status, stderr } = spawnSync(compiler, [...words, '-o', path], {
       cwd: C_FOLDER,
       encoding: 'utf8',
@@ -45,9 +70,9 @@ let tools: StepperTools | undefined;
 /** Throws an error that says what this host lacks. */
 export function stepperTools(): StepperTools {
   if (tools !== undefined) return tools;
-  const isFit = process.platform === 'linux' && process.arch.endsWith('64');
+  const isFit = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
   const libc = isFit && spawnSync('getconf', ['GNU_LIBC_VERSION'], { encoding: 'utf8' }).stdout;
-  if (!libc) throw new Error('it needs Linux with 64 bits and the GNU C library');
+  if (!libc) throw new Error('it needs Linux on x86-64 or arm64, with the GNU C library');
   tools = {
     scheduler: compiled('scheduler', libc),
     library: compiled('library', libc),

@@ -1,83 +1,49 @@
-/** The harness's end of one scheduler (scheduler.c). Each exchange blocks, so the simulation stands still while the server runs. */
+/** The harness's end of one scheduler (native/scheduler.c). Each exchange blocks, so simulated time does not pass while a program runs. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, readSync, writeSync } from 'node:fs';
-import process from 'node:process';
 import { getSystemErrorName } from 'node:util';
 import { messageOf } from '../../../base/thrown.ts';
-import type { NodeProgram } from '../../interfaces/node-program.ts';
-import { type HostAndPort, PRELOAD } from '../../interfaces/service-program.ts';
 import { STEP_LIMIT_MS } from '../shared/watchdog.ts';
-import { stepperTools } from './stepper-tools.ts';
+import { OWN_FOLDER } from './launch.ts';
+import { decodedAt, encoded, HEAD_BYTES, type Order, type StepRecord, sizeAt } from './records.ts';
+import { nameOfCall, stepperTools } from './stepper-tools.ts';
 
-/** In the order of shared.h. */
-const KINDS = [
-  'step',
-  'until',
-  'start',
-  'signal',
-  'prepare',
-  'open',
-  'shut',
-  'credit',
-  'data',
-  'close',
-  'taken',
-  'room',
-  'keep-idle',
-  'keep-interval',
-  'keep-count',
-  'user-timeout',
-  'log',
-  'ended',
-  'failed',
-  'ahead',
-  'idle',
-] as const;
-
-export interface StepRecord {
-  readonly kind: (typeof KINDS)[number];
-  readonly id: number;
-  readonly value: number;
-  readonly bytes: Uint8Array;
+export interface StepperOptions {
+  /** An IPv4 address. */
+  readonly address?: string;
+  readonly hostname?: string;
+  /** The entries of the host's /tmp and /run that the programs see. */
+  readonly visible?: readonly string[];
+  /** The real time after which a thread that does not wait ends the run. */
+  readonly limitMs?: number;
 }
 
-export type Order = Pick<StepRecord, 'kind'> & Partial<StepRecord>;
-
-/** The working directory of the server, as it sees it. */
-const HOME = '/dev/shm';
-const HEAD_BYTES = 16;
-const PATH_BYTES = 8192;
-const NO_BYTES = new Uint8Array();
 /** The scheduler gives up before the watchdog of the simulation does, because it knows more about the cause. */
 const LIMIT_MS = STEP_LIMIT_MS - 5000;
-
-/**
- * The size of the environment moves the addresses in a process, and Redis's allocator takes its random numbers from addresses.
- * `npm run` puts the project's folder into PATH, so without a fixed length each checkout would have another trace.
- */
-function paddedPath(): string {
-  const path = `${process.env.PATH}:/`;
-  return path + '/'.repeat(Math.max(0, PATH_BYTES - Buffer.byteLength(path)));
-}
 
 /** Node.js has no documented way to block on the pipe of a child. */
 type Pipe = { readonly _handle: { readonly fd: number; setBlocking(isBlocking: boolean): void } };
 
 export class Stepper {
-  /** The working directory of the server, as the harness sees it. */
+  /** The disk of the machine, as the harness sees it. */
   readonly folder: string;
   readonly #child: ChildProcess;
   readonly #fd: number;
   #buffer = Buffer.allocUnsafe(1 << 16);
 
-  constructor({ host, port }: HostAndPort, program: NodeProgram, limitMs = LIMIT_MS) {
+  constructor(options: StepperOptions = {}) {
+    const {
+      address = '0.0.0.0',
+      hostname = 'localhost',
+      visible = [],
+      limitMs = LIMIT_MS,
+    } = options;
     const { scheduler, library } = stepperTools();
-    const env = { PATH: paddedPath(), TZ: 'UTC', [PRELOAD]: `${HOME}/library.so` };
-    const words = [host, `${port}`, `${limitMs}`, ...program.command];
+    const words = [`::ffff:${address}`, hostname, `${limitMs}`, ...visible];
     this.#child = spawn(scheduler, words, {
-      env: { ...env, ...program.environment },
+      env: {},
       stdio: ['pipe', 'ignore', 'ignore'],
-      // Ctrl-C must not reach the server before the harness.
+      // Ctrl-C must not reach the programs before the harness.
       detached: true,
     });
     this.#child.on('error', () => {}).unref();
@@ -94,14 +60,14 @@ export class Stepper {
     try {
       const failed = this.exchange(0, []).find(({ kind }) => kind === 'failed');
       if (failed !== undefined) throw new Error(`it ${describeFailure(failed)}`);
-      copyFileSync(library, `${this.folder}/library.so`);
+      copyFileSync(library, `${this.folder}/${OWN_FOLDER}/library.so`);
     } catch (error) {
       this.close();
       throw error;
     }
   }
 
-  /** Lets the server run until all its threads wait. The last record is `idle` or `failed`. `nowUs` is the wall clock. */
+  /** Lets the programs run until all their threads wait. The last record is `idle` or `failed`. `nowUs` is the true time since 1970. */
   exchange(nowUs: number, orders: readonly Order[]): StepRecord[] {
     const request = encoded({
       kind: 'step',
@@ -116,28 +82,22 @@ export class Stepper {
     const records: StepRecord[] = [];
     for (let [at, filled] = [0, 0]; ; ) {
       const buffer = this.#buffer;
-      const end = at + HEAD_BYTES + (filled < at + HEAD_BYTES ? 0 : buffer.readUInt32LE(at + 4));
+      const end = at + (filled < at + HEAD_BYTES ? HEAD_BYTES : sizeAt(buffer, at));
       if (filled < end) {
         if (end > buffer.length) this.#buffer = Buffer.concat([buffer], 2 * end);
         const count = this.#read(filled);
-        if (count === 0) return [...records, LOST];
+        if (count === 0) return records.at(-1)?.kind === 'failed' ? records : [...records, LOST];
         filled += count;
         continue;
       }
-      const kind = KINDS[buffer.readUInt16LE(at)] as StepRecord['kind'];
-      const bytes = Buffer.from(buffer.subarray(at + HEAD_BYTES, end));
-      records.push({
-        kind,
-        id: buffer.readUInt16LE(at + 2),
-        value: buffer.readDoubleLE(at + 8),
-        bytes,
-      });
-      if (kind === 'idle' || kind === 'failed') return records;
+      const record = decodedAt(buffer, at);
+      records.push(record);
+      if (record.kind === 'idle') return records;
       at = end;
     }
   }
 
-  /** All processes and files of the server end with the scheduler. */
+  /** All processes and files of the machine end with the scheduler. */
   close(): void {
     this.#child.stdin?.destroy();
   }
@@ -161,28 +121,17 @@ const LOST: StepRecord = {
   bytes: Buffer.from('has lost its scheduler'),
 };
 
-function encoded({ kind, id = 0, value = 0, bytes = NO_BYTES }: Order): Buffer {
-  const record = Buffer.allocUnsafe(HEAD_BYTES + bytes.length);
-  record.writeUInt16LE(KINDS.indexOf(kind), 0);
-  record.writeUInt16LE(id, 2);
-  record.writeUInt32LE(bytes.length, 4);
-  record.writeDoubleLE(value, 8);
-  record.set(bytes, HEAD_BYTES);
-  return record;
-}
-
-/** The text continues the name of the server. */
-export function describeFailure({ bytes, value }: StepRecord): string {
+/** For the records `failed` and `unknown-call`. The text continues the name of the machine. */
+export function describeFailure({ kind, bytes, value }: StepRecord): string {
+  if (kind === 'unknown-call')
+    return `makes the system call ${nameOfCall(value)}, which Umpire does not know`;
   return value === 0 ? `${bytes}` : `${bytes} (${getSystemErrorName(-value)})`;
 }
 
-/** A place for a command that does not listen. */
-export const NOWHERE: HostAndPort = { host: '0.0.0.0', port: 0 };
-
-/** Returns what this host lacks to run a server on the simulated clock. */
+/** Returns what this host lacks to run a real program on the simulated clock. */
 export function whyNoStepper(): string | undefined {
   try {
-    new Stepper(NOWHERE, { command: ['true'] }).close();
+    new Stepper().close();
     return undefined;
   } catch (error) {
     return messageOf(error);

@@ -1,11 +1,13 @@
 /** The addresses of a simulated machine. Its listeners have numbers as keys, and other machines can dial only the positive ones. */
-import { isIPv6 } from 'node:net';
-import type { Machine } from '../simulation/network.ts';
+import type { Machine, Socket } from './network.ts';
 
 export interface Endpoint {
   readonly address: string;
   readonly port: number;
 }
+
+/** The addresses of a connection, by the socket that has connected. */
+export const dialled = new WeakMap<Socket, readonly [local: Endpoint, remote: Endpoint]>();
 
 const PORTS = 2 ** 16;
 const [FIRST_EPHEMERAL, LAST_EPHEMERAL] = [40_000, 60_999];
@@ -57,11 +59,3 @@ export function freePort(machine: Machine): number {
   lastPorts.set(machine, port);
   return isTaken(machine, covered(machine, '::'), port) ? freePort(machine) : port;
 }
-
-/** The function `getsockname` or `getpeername` of a handle. */
-export const teller =
-  ({ address, port }: Endpoint) =>
-  (out: object): number => {
-    Object.assign(out, { address, family: isIPv6(address) ? 'IPv6' : 'IPv4', port });
-    return 0;
-  };

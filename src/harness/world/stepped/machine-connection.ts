@@ -1,74 +1,89 @@
-/** Joins a socket of the simulated network with a real one of the server. Each side holds the other back when it is full. */
+/** Joins a socket of the simulated network with one of a stepped program. Each side holds the other back when it is full. */
+import { constants } from 'node:os';
+import { required } from '../../../base/assert.ts';
 import type { ReadChunk } from '../../interfaces/service-program.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
-import type { Socket, SocketOwner } from '../simulation/network.ts';
-import type { Order, StepRecord } from './stepper.ts';
+import type { CloseCode, Socket, SocketOwner } from '../simulation/network.ts';
+import type { Order, StepRecord } from './records.ts';
 
-/** The server may send so many bytes that the network has not taken yet. */
+/** The program may send so many bytes that the network has not taken yet. */
 const CREDIT_BYTES = 128 << 10;
 const NO_BYTES = Buffer.alloc(0);
 
-export class ServerConnection implements SocketOwner {
+export class MachineConnection implements SocketOwner {
   readonly kernel = {
     hasUnread: (): boolean => this.#input.length > 0,
-    ended: (): void => this.#end('shut'),
+    ended: (): void => this.#end({ kind: 'shut' }),
   };
   holdsLocks = false;
   readonly #id: number;
-  readonly #socket: Socket;
-  readonly #read: ReadChunk;
-  readonly #onOrders: (connection: ServerConnection) => void;
-  readonly #orders: Order[];
-  /** The bytes of the client that the server has not taken. */
+  readonly #onOrders: () => void;
+  readonly #orders: Order[] = [];
+  #wire: Socket | undefined;
+  #read: ReadChunk | undefined;
+  /** The bytes of the peer that the program has not taken. */
   #input: Uint8Array = NO_BYTES;
   #isFull = false;
-  /** How the client has ended. The server learns it after the bytes. */
-  #ending: 'shut' | 'close' | undefined;
+  /** How the peer has ended. The program learns of a `shut` after the bytes. */
+  #ending: Order | undefined;
+  /** How the program has ended. The peer learns it after the bytes. */
+  #ownEnding: 'shut' | 'close' | undefined;
   #undrainedBytes = 0;
   #creditBytes = 0;
-  #isClosedByServer = false;
   readonly #keepAlive = { 'keep-idle': 0, 'keep-interval': 75, 'keep-count': 9 };
   #probe: Scheduled | undefined;
   /** TCP_USER_TIMEOUT, or 0. */
   #timeoutUs = 0;
 
   /** `onOrders` is called when `takeOrders` has something. */
-  constructor(
-    id: number,
-    socket: Socket,
-    read: ReadChunk,
-    onOrders: (connection: ServerConnection) => void,
-  ) {
+  constructor(id: number, onOrders: () => void) {
     this.#id = id;
-    this.#socket = socket;
-    this.#read = read;
     this.#onOrders = onOrders;
-    this.#orders = [
-      { kind: 'open', id, value: CREDIT_BYTES, bytes: Buffer.from(`${socket.remote.address}\0`) },
-    ];
+  }
+
+  get #socket(): Socket {
+    return required(this.#wire, 'the socket of a connection');
+  }
+
+  /** `addresses` are the bytes of the order `open`. */
+  accept(socket: Socket, addresses: Uint8Array, read: ReadChunk | undefined): void {
+    this.#wire = socket;
+    this.#read = read;
+    this.#order({ kind: 'open', value: CREDIT_BYTES, bytes: addresses });
+    if (read === undefined) return;
     socket.writeIn = (bytes) => {
       const { write, holdsLocks } = read(bytes, false);
       this.holdsLocks = holdsLocks;
       return write;
     };
-    onOrders(this);
+  }
+
+  connect(socket: Socket): void {
+    this.#wire = socket;
+  }
+
+  /** No timer of this end runs any more. */
+  forget(): void {
+    this.#probe?.cancel();
+    this.#timeoutUs = 0;
   }
 
   get isOrphan(): boolean {
     return !this.#socket.isEnded && this.#socket.peer?.isAbandoned === true;
   }
 
-  /** True if something happens as soon as the server has taken the input, so the server must not run ahead. */
+  /** True if something happens as soon as the program has taken the input, so the program must not run ahead. */
   get awaitsTaken(): boolean {
     return this.#ending !== undefined || this.#socket.peer?.hasOutput === true;
   }
 
   takeOrders(): Order[] {
-    const [id, orders] = [this.#id, this.#orders.splice(0)];
+    const orders = this.#orders.splice(0);
+    const ending = this.#ending;
     if (this.#input.length > 0 && !this.#isFull)
-      orders.push({ kind: 'data', id, bytes: this.#input });
-    if (this.#ending === 'close' || (this.#ending === 'shut' && this.#input.length === 0)) {
-      orders.push({ kind: this.#ending, id });
+      orders.push({ kind: 'data', id: this.#id, bytes: this.#input });
+    if (ending !== undefined && (ending.kind === 'close' || this.#input.length === 0)) {
+      orders.push({ ...ending, id: this.#id });
       this.#ending = undefined;
     }
     return orders;
@@ -85,13 +100,13 @@ export class ServerConnection implements SocketOwner {
       this.#input = this.#input.subarray(value);
       this.#isFull = this.#input.length > 0;
       this.#socket.consumed(value);
-      if (this.#ending !== undefined && !this.#isFull) this.#onOrders(this);
+      if (this.#ending !== undefined && !this.#isFull) this.#onOrders();
     } else if (kind === 'room') {
       this.#isFull = false;
-      this.#onOrders(this);
-    } else if (kind === 'close') {
-      this.#isClosedByServer = true;
+      this.#onOrders();
+    } else if (kind === 'close' || kind === 'shut') {
       this.#socket.pump();
+      this.#ownEnding = kind;
       if (value !== 0) this.#socket.reset();
       else this.drained(0);
     } else if (kind in this.#keepAlive) {
@@ -100,36 +115,44 @@ export class ServerConnection implements SocketOwner {
     }
   }
 
-  /** The bytes of one step leave together. */
   pump(): void {
     this.#socket.pump();
   }
 
-  established(): void {}
+  established(): void {
+    this.#order({ kind: 'connected', value: CREDIT_BYTES });
+  }
 
   received(bytes: Uint8Array): void {
-    this.#read(bytes, true);
+    // The kernel responds to bytes for a closed socket with a reset.
+    if (this.#ownEnding === 'close') return void this.#socket.reset();
+    this.#read?.(bytes, true);
     this.#input = this.#input.length === 0 ? bytes : Buffer.concat([this.#input, bytes]);
-    this.#onOrders(this);
+    this.#onOrders();
   }
 
   drained(sizeBytes: number): void {
     this.#undrainedBytes -= sizeBytes;
     this.#creditBytes += sizeBytes;
-    if (this.#isClosedByServer && this.#undrainedBytes === 0) this.#socket.close();
+    if (this.#undrainedBytes === 0 && this.#ownEnding === 'close') this.#socket.close();
+    if (this.#undrainedBytes === 0 && this.#ownEnding === 'shut') this.#socket.shutDown();
     if (this.#creditBytes < CREDIT_BYTES / 2) return;
-    this.#orders.push({ kind: 'credit', id: this.#id, value: this.#creditBytes });
+    this.#order({ kind: 'credit', value: this.#creditBytes });
     this.#creditBytes = 0;
-    this.#onOrders(this);
   }
 
-  closed(): void {
-    this.#end('close');
+  closed(_reason: string, code: CloseCode): void {
+    this.#end({ kind: 'close', value: code === 'EOF' ? 0 : constants.errno[code] });
   }
 
-  #end(ending: 'shut' | 'close'): void {
+  #order(order: Order): void {
+    this.#orders.push({ ...order, id: this.#id });
+    this.#onOrders();
+  }
+
+  #end(ending: Order): void {
     this.#ending = ending;
-    this.#onOrders(this);
+    this.#onOrders();
   }
 
   #awaitAcknowledgement(waitUs: number): void {

@@ -1,0 +1,152 @@
+/** Runs the program of a node or a service on a simulated computer: a Node.js program as a guest, and any other program stepped. */
+import { mkdirSync, readdirSync } from 'node:fs';
+import type { NodeProgram } from '../../interfaces/node-program.ts';
+import { endsInCrash, processEnding } from '../../output/last-words.ts';
+import { TERMINATED_EXIT_CODE } from '../real/real-server.ts';
+import { writeTexts } from '../stepped/machine-files.ts';
+import type { Ending, SteppedMachine } from '../stepped/stepped-machine.ts';
+import { isNodeCommand, launchOf } from './command.ts';
+import type { Computer } from './computer.ts';
+import type { ProgramExit } from './guest.ts';
+import { runMain } from './loader.ts';
+import type { Site } from './site.ts';
+import { machineFor, steppedLaunchOf } from './stepped-program.ts';
+import { ask } from './test-process.ts';
+
+/** How far the clocks of a program are from the true time. */
+export interface ClockErrors {
+  readonly wallOffsetMs: number;
+  readonly monotonicDriftMs: number;
+}
+
+/** What the faults do to a program. `Computer` documents the methods that it has too. */
+export interface ProgramHost
+  extends Pick<Computer, 'install' | 'kill' | 'losePower' | 'stop' | 'setClock'> {
+  isRunning(): boolean;
+  /** `files` are all that it has been given. They are installed already. */
+  start(program: NodeProgram): void;
+  setPaused(isPaused: boolean): void;
+  /** Makes all files durable. */
+  flushAll(): void;
+  /** Asks the running program for its clocks. The result is undefined if it does not respond in time. */
+  readClocks(withinMs: number, done: (errors: ClockErrors | undefined) => void): void;
+}
+
+/** The program of the first start decides. A stepped machine can run Node.js too, but much more slowly. */
+export function hostFor(site: Site, computer: Computer, first: NodeProgram): ProgramHost {
+  return isNodeCommand(first) ? guestHost(site, computer) : new SteppedHost(site, computer, first);
+}
+
+export function guestHost({ queue, epochMs }: Site, computer: Computer): ProgramHost {
+  return {
+    install: (texts) => computer.install(texts),
+    kill: (done, afterChanges) => computer.kill(done, afterChanges),
+    losePower: (done, afterChanges) => computer.losePower(done, afterChanges),
+    stop: (graceMs, done, mayCrash) => computer.stop(graceMs, done, mayCrash),
+    setClock: (offsetMs, ratePerMille) => computer.setClock(offsetMs, ratePerMille),
+    isRunning: () => computer.guest?.isDead === false,
+    start: (program) => void computer.start(launchOf(program), runMain),
+    setPaused: (isPaused) => computer.guest?.setPaused(isPaused),
+    flushAll: () => computer.files.flushAll(),
+    readClocks(withinMs, done): void {
+      const { guest } = computer;
+      if (guest === undefined) return void queue.after(0, () => done(undefined));
+      // A callback in the program's own event loop reads the globals that the program reads.
+      const read = (): ClockErrors => ({
+        wallOffsetMs: Date.now() - epochMs - Math.floor(queue.nowUs / 1000),
+        monotonicDriftMs: performance.now() - (queue.nowUs - guest.startUs) / 1000,
+      });
+      ask(guest, withinMs, read, (answer) => done('value' in answer ? answer.value : undefined));
+    },
+  };
+}
+
+function exitOf({ code, signal }: Ending): ProgramExit {
+  const isCrash = endsInCrash(code, signal);
+  return { code, reason: processEnding(code, signal), isCrash, isOfProcess: true };
+}
+
+/** It uses only the machine of its computer. The clock and the disk are those of the stepped machine. */
+class SteppedHost implements ProgramHost {
+  readonly #site: Site;
+  readonly #computer: Computer;
+  readonly #stepped: SteppedMachine;
+  #mayCrash = false;
+
+  constructor(site: Site, computer: Computer, first: NodeProgram) {
+    const { name, print, onExit } = computer.options;
+    this.#site = site;
+    this.#computer = computer;
+    this.#stepped = machineFor(site, first, {
+      name,
+      machine: computer.machine,
+      print,
+      onExit: (ending, wasAsked) => {
+        const isClean = ending.code === 0 || ending.code === TERMINATED_EXIT_CODE;
+        if (!(wasAsked && (isClean || this.#mayCrash))) onExit(exitOf(ending));
+      },
+    });
+    mkdirSync(`${this.#stepped.folder}/data`);
+  }
+
+  install(texts: Readonly<Record<string, string>> = {}): void {
+    writeTexts(this.#stepped.folder, texts);
+    for (const name of Object.keys(texts)) this.#stepped.disk.flush(name);
+  }
+
+  isRunning(): boolean {
+    return this.#stepped.isRunning;
+  }
+
+  start(program: NodeProgram): void {
+    this.#site.network.powerOn(this.#computer.machine);
+    this.#stepped.start(steppedLaunchOf(program));
+  }
+
+  kill(done: () => void, afterChanges?: number): void {
+    this.#afterChanges(afterChanges, () => this.#stepped.kill(done));
+  }
+
+  losePower(done: () => void, afterChanges?: number): void {
+    this.#afterChanges(afterChanges, () => {
+      this.#site.network.powerOff(this.#computer.machine);
+      this.#stepped.sockets.forgetAll();
+      this.#stepped.losePower(done);
+    });
+  }
+
+  stop(graceMs: number, done: () => void, mayCrash = false): void {
+    this.#mayCrash = mayCrash;
+    this.#stepped.stop('SIGTERM', graceMs, done);
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#stepped.setPaused(isPaused);
+  }
+
+  setClock(offsetMs: number, ratePerMille?: number): void {
+    this.#stepped.setClock(offsetMs, ratePerMille);
+  }
+
+  flushAll(): void {
+    this.#stepped.disk.flushAll();
+  }
+
+  readClocks(withinMs: number, done: (errors: ClockErrors | undefined) => void): void {
+    let isOpen = true;
+    const respond = (errors?: ClockErrors): void => {
+      if (isOpen) this.#site.queue.after(0, () => done(errors));
+      isOpen = false;
+    };
+    if (!this.isRunning()) return void respond();
+    this.#site.queue.after(withinMs * 1000, respond);
+    this.#stepped.readClock((us) => respond({ wallOffsetMs: us / 1000, monotonicDriftMs: 0 }));
+  }
+
+  #afterChanges(count: number | undefined, inject: () => void): void {
+    const stepped = this.#stepped;
+    const hasData = count && stepped.isRunning && readdirSync(`${stepped.folder}/data`).length > 0;
+    if (hasData) stepped.awaitChanges(count, inject);
+    else inject();
+  }
+}

@@ -1,0 +1,71 @@
+/** Runs a user's program that is not a Node.js program on a stepped machine. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import process from 'node:process';
+import { ASSERTION_FILE } from '../../../assertions/sink.ts';
+import { messageOf } from '../../../base/thrown.ts';
+import type { NodeProgram } from '../../interfaces/node-program.ts';
+import { HarnessError } from '../../support/harness-error.ts';
+import { HOME, type Launch, LIBRARY, OUTPUT_FILE, visiblePaths } from '../stepped/launch.ts';
+import { SteppedMachine, type SteppedMachineOptions } from '../stepped/stepped-machine.ts';
+import { withInherited } from './command.ts';
+import { moduleAt, PYTHON_CACHE, PYTHON_VARIABLES } from './python.ts';
+import type { Site } from './site.ts';
+
+const ADVICE = 'Use real nodes, with --world process.';
+
+/** Umpire's results appear in the project after the first run. An application may have a package of the same name. */
+function resultsFolder(): string[] {
+  const folder = join(process.cwd(), 'store');
+  return existsSync(join(folder, '__init__.py')) ? [] : [folder];
+}
+
+export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeProgram): Launch {
+  const given = withInherited({
+    HOME,
+    TMPDIR: '/tmp',
+    NODE_COMPILE_CACHE: undefined,
+    ...environment,
+  });
+  return {
+    // `env` has the library, which checks every program before it starts.
+    command: ['env', '--', ...command],
+    environment: {
+      ...given,
+      ...PYTHON_VARIABLES,
+      [ASSERTION_FILE]: OUTPUT_FILE,
+      LD_PRELOAD: [LIBRARY, ...(given.LD_PRELOAD ? [given.LD_PRELOAD] : [])].join(':'),
+    },
+    cwd,
+    files,
+    unlisted: [PYTHON_CACHE, ...resultsFolder()],
+  };
+}
+
+export function notSimulated({ command }: NodeProgram, lack: string): HarnessError {
+  return new HarnessError(
+    'not-simulated',
+    `The command \`${command.join(' ')}\` cannot be simulated.`,
+    ADVICE,
+    `To run a program other than Node.js on the simulated clock, ${lack}.`,
+  );
+}
+
+/** `first` is the program of the first start. */
+export function machineFor(
+  site: Site,
+  first: NodeProgram,
+  options: Pick<SteppedMachineOptions, 'name' | 'machine' | 'print' | 'onExit'>,
+): SteppedMachine {
+  const derive = (path: string, program: string): Uint8Array | undefined => {
+    const module = moduleAt(path, program);
+    if (module !== undefined) site.sources.set(module.source, module.digest);
+    return module?.bytecode;
+  };
+  const visible = visiblePaths(steppedLaunchOf(first));
+  try {
+    return new SteppedMachine({ ...options, site, visible, advice: ADVICE, derive });
+  } catch (error) {
+    throw notSimulated(first, messageOf(error));
+  }
+}

@@ -1,0 +1,68 @@
+/** How a program is started on a stepped machine. */
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import process from 'node:process';
+import { PRELOAD } from '../../interfaces/service-program.ts';
+import type { Order } from './records.ts';
+
+/** The disk of the machine, as its programs see it. */
+export const HOME = '/dev/shm';
+/** The folder of Umpire's own files on that disk. */
+export const OWN_FOLDER = '.umpire';
+export const LIBRARY = `${HOME}/${OWN_FOLDER}/library.so`;
+/** What a program writes to this file becomes part of its output. */
+export const OUTPUT_FILE = `${HOME}/${OWN_FOLDER}/output`;
+/** When a program opens a missing file below this folder, `derive` is asked for it. */
+export const DERIVED_FOLDER = `${OWN_FOLDER}/derived`;
+
+export interface Launch {
+  /** It runs outside of the simulation, until it starts a program with the library in LD_PRELOAD. */
+  readonly command: readonly string[];
+  readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
+  /** An absolute path. Default: HOME. */
+  readonly cwd?: string | undefined;
+  /** Text files by their paths on the disk. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
+  /** Names and absolute paths that directory listings leave out, because they come and go between two runs. */
+  readonly unlisted?: readonly string[];
+}
+
+const PATH_BYTES = 8192;
+
+/**
+ * The size of the environment moves the addresses in a process, and some programs take random numbers or the order of a set from
+ * addresses. `npm run` puts the project's folder into PATH, so without a fixed length each checkout would have another trace.
+ */
+function padded(given: string | undefined): string {
+  const path = `${given}:/`;
+  return path + '/'.repeat(Math.max(0, PATH_BYTES - Buffer.byteLength(path)));
+}
+
+export function startOrder(launch: Launch, seed = 0): Order {
+  const { command, environment = {}, cwd = HOME, unlisted = [] } = launch;
+  const all = {
+    [PRELOAD]: LIBRARY,
+    ...environment,
+    TZ: environment.TZ ?? 'UTC',
+    PATH: padded(environment.PATH ?? process.env.PATH),
+  };
+  const variables = Object.entries(all)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${value}`)
+    .sort();
+  const words = [[cwd], command, variables, unlisted].flatMap((list) => [list.length, ...list]);
+  return { kind: 'start', value: seed, bytes: Buffer.from(`${words.join('\0')}\0`) };
+}
+
+/** A machine has its own /tmp and /run. Returns the entries of the host's folders that this launch names, or that hold the project. */
+export function visiblePaths(launch: Launch): string[] {
+  const { command, environment = {}, files = {}, cwd = process.cwd() } = launch;
+  const values = Object.values({ PATH: process.env.PATH, ...environment });
+  const texts = [cwd, ...command, ...values, ...Object.values(files)].map((text) => `${text}`);
+  const words = texts.flatMap((text) => [text, ...text.split(':'), ...text.split(/[\s:=,;'"]+/)]);
+  const paths = [...new Set(words)].map((word) => resolve(cwd, word)).filter(existsSync);
+  const entries = paths
+    .flatMap((path) => [path, realpathSync(path)])
+    .flatMap((path) => /^\/(?:tmp|run)\/[^/]+/.exec(path) ?? []);
+  return [...new Set(entries)].sort();
+}

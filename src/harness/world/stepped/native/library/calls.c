@@ -1,0 +1,242 @@
+/* Chooses the function for each system call that the filter in trap.c does not let through. A call that is not listed ends the run. */
+#include "library.h"
+#include <sched.h>
+#include <sys/file.h>
+#include <sys/resource.h>
+#include <sys/times.h>
+
+/* The arguments of the call, as a number and as a pointer. */
+#define N(index) words[index].number
+#define P(index) words[index].pointer
+#define ONE_PART(index) (&(struct iovec){ P(index), N((index) + 1) })
+#define WORDS(...) ((union word *)(long[6]){ AS_WORDS(__VA_ARGS__, 0, 0, 0, 0, 0, 0) })
+
+/* The result of a function below that does not know the call. */
+enum { NOT_LISTED = -1000 };
+enum { YIELD_US = 20, TICK_US = 10000 };
+/* Older C libraries lack these numbers. They are the same on all processors. */
+enum { IO_URING_SETUP = 425, CLONE3 = 435, CLOSE_RANGE = 436, OPENAT2 = 437, FACCESSAT2 = 439, EPOLL_PWAIT2 = 441, FCHMODAT2 = 452 };
+
+static int64_t endAfterMs(int ms) {
+  struct timespec length = timespecOf(ms * 1000L);
+  return endAfter(ms < 0 ? NULL : &length);
+}
+
+static long zeroed(void *bytes, size_t size) {
+  if (bytes) memset(bytes, 0, size);
+  return 0;
+}
+
+static long doFcntl(int fd, int operation, void *argument) {
+  if (isOwnFd(fd)) return -EBADF;
+  if (operation == F_SETLKW) return doLock(SYS_fcntl, fd, F_SETLK, argument);
+  if (operation == F_OFD_SETLKW) return doLock(SYS_fcntl, fd, F_OFD_SETLK, argument);
+  return sys(SYS_fcntl, fd, operation, argument);
+}
+
+static long doDup(long number, union word *words) {
+  if (isOwnFd(N(1))) refuse("uses the descriptor %d, which Umpire needs", (int)N(1));
+  return callAt(GATE, number, &words->number);
+}
+
+static long doCloseRange(unsigned first, unsigned last, int flags) {
+  long result = first > last ? -EINVAL : 0;
+  if (result == 0 && first < SHARED_FD) result = sys(CLOSE_RANGE, first, last < SHARED_FD ? last : SHARED_FD - 1, flags);
+  if (result == 0 && last > LAST_OWN_FD) result = sys(CLOSE_RANGE, first > LAST_OWN_FD ? first : LAST_OWN_FD + 1, last, flags);
+  return result;
+}
+
+static long doTruncate(const char *path, off_t size) {
+  long fd = doOpen(AT_FDCWD, path, O_WRONLY | O_CLOEXEC, 0);
+  if (fd < 0) return fd;
+  long result = resize(SYS_ftruncate, WORDS(fd, size));
+  sys(SYS_close, fd);
+  return result;
+}
+
+static long performOnPath(long number, union word *words) {
+  switch (number) {
+    case SYS_openat: return doOpen(N(0), P(1), N(2), N(3));
+    case SYS_newfstatat: return doStat(N(0), P(1), P(2), N(3));
+    case SYS_statx: return doStatx(N(0), P(1), N(2), N(3), P(4));
+    case SYS_mkdirat:
+    case SYS_unlinkat: return changeName(number, words, N(0), P(1));
+    case SYS_symlinkat: return changeName(number, words, N(1), P(2));
+    case SYS_linkat: return changeName(number, words, N(2), P(3));
+    case SYS_renameat: return doRename(N(0), P(1), N(2), P(3), 0);
+    case SYS_renameat2: return doRename(N(0), P(1), N(2), P(3), N(4));
+    case SYS_fchmodat:
+    case SYS_fchownat: return changeStatus(number, words, N(0), P(1));
+    case SYS_utimensat: return doUtimens(N(0), P(1), P(2), N(3));
+    case SYS_truncate: return doTruncate(P(0), N(1));
+#ifdef __x86_64__
+    case SYS_open: return doOpen(AT_FDCWD, P(0), N(1), N(2));
+    case SYS_creat: return doOpen(AT_FDCWD, P(0), O_CREAT | O_WRONLY | O_TRUNC, N(1));
+    case SYS_stat: return doStat(AT_FDCWD, P(0), P(1), 0);
+    case SYS_lstat: return doStat(AT_FDCWD, P(0), P(1), AT_SYMLINK_NOFOLLOW);
+    case SYS_mkdir: return performOnPath(SYS_mkdirat, WORDS(AT_FDCWD, N(0), N(1)));
+    case SYS_rmdir: return performOnPath(SYS_unlinkat, WORDS(AT_FDCWD, N(0), AT_REMOVEDIR));
+    case SYS_unlink: return performOnPath(SYS_unlinkat, WORDS(AT_FDCWD, N(0)));
+    case SYS_symlink: return performOnPath(SYS_symlinkat, WORDS(N(0), AT_FDCWD, N(1)));
+    case SYS_link: return performOnPath(SYS_linkat, WORDS(AT_FDCWD, N(0), AT_FDCWD, N(1)));
+    case SYS_rename: return doRename(AT_FDCWD, P(0), AT_FDCWD, P(1), 0);
+    case SYS_chmod:
+    case SYS_chown:
+    case SYS_lchown: return changeStatus(number, words, AT_FDCWD, P(0));
+#endif
+  }
+  return NOT_LISTED;
+}
+
+static long performOnDescriptor(long number, union word *words) {
+  switch (number) {
+    case SYS_read: return doRead(N(0), ONE_PART(1), 1);
+    case SYS_readv: return doRead(N(0), P(1), N(2));
+    case SYS_write: return doWrite(N(0), ONE_PART(1), 1, -1);
+    case SYS_writev: return doWrite(N(0), P(1), N(2), -1);
+    case SYS_pwrite64: return doWrite(N(0), ONE_PART(1), 1, N(3));
+    case SYS_pwritev:
+    case SYS_pwritev2: return doWrite(N(0), P(1), N(2), N(3));
+    case SYS_sendfile: return doSendfile(N(0), N(1), P(2), N(3));
+    case SYS_fsync:
+    case SYS_fdatasync: return doFsync(N(0));
+    case SYS_ftruncate:
+    case SYS_fallocate: return resize(number, words);
+    case SYS_fstat: return doStat(N(0), "", P(1), AT_EMPTY_PATH);
+    case SYS_getdents64: return doGetdents(N(0), P(1), N(2));
+    case SYS_fchmod:
+    case SYS_fchown: return changeStatus(number, words, N(0), NULL);
+    case SYS_fcntl: return doFcntl(N(0), N(1), P(2));
+    case SYS_flock: return N(1) & LOCK_NB ? sys(SYS_flock, N(0), N(1)) : doLock(SYS_flock, N(0), N(1) | LOCK_NB, NULL);
+    case SYS_dup3: return doDup(number, words);
+    case CLOSE_RANGE: return doCloseRange(N(0), N(1), N(2));
+    case SYS_ppoll: return doPoll(P(0), N(1), endAfter(P(2)), P(3));
+    case SYS_pselect6: return doSelect(N(0), P(1), P(2), P(3), endAfter(P(4)), P(5) ? *(uint64_t **)P(5) : NULL);
+    case SYS_epoll_ctl: return doEpollCtl(N(0), N(1), N(2), P(3));
+    case SYS_epoll_pwait: return doEpollWait(N(0), P(1), N(2), endAfterMs(N(3)), P(4));
+    case EPOLL_PWAIT2: return doEpollWait(N(0), P(1), N(2), endAfter(P(3)), P(4));
+    case SYS_socket: return doSocket(N(0), N(1), N(2));
+    case SYS_bind: return doBind(N(0), P(1), N(2));
+    case SYS_listen: return doListen(N(0), N(1));
+    case SYS_connect: return doConnect(N(0), P(1), N(2));
+    case SYS_accept: return doAccept(N(0), P(1), P(2), 0);
+    case SYS_accept4: return doAccept(N(0), P(1), P(2), N(3));
+    case SYS_getsockname:
+    case SYS_getpeername: return doGetName(number, N(0), P(1), P(2));
+    case SYS_setsockopt: return doSetsockopt(N(0), N(1), N(2), P(3), N(4));
+    case SYS_getsockopt: return doGetsockopt(N(0), N(1), N(2), P(3), P(4));
+    case SYS_recvfrom: return doRecvfrom(N(0), *ONE_PART(1), N(3), P(4), P(5));
+    case SYS_recvmsg: return doRecvmsg(N(0), P(1), N(2));
+    case SYS_sendto: return doSendmsg(N(0), &(struct msghdr){ P(4), N(5), ONE_PART(1), 1, NULL, 0, 0 }, N(3));
+    case SYS_sendmsg: return doSendmsg(N(0), P(1), N(2));
+#ifdef __x86_64__
+    case SYS_dup2: return doDup(number, words);
+    case SYS_poll: return doPoll(P(0), N(1), endAfterMs(N(2)), NULL);
+    case SYS_epoll_wait: return doEpollWait(N(0), P(1), N(2), endAfterMs(N(3)), NULL);
+    case SYS_select: {
+      const struct timeval *limit = P(4);
+      int64_t endUs = limit ? endAfter(&(struct timespec){ limit->tv_sec, limit->tv_usec * 1000 }) : NEVER;
+      return doSelect(N(0), P(1), P(2), P(3), endUs, NULL);
+    }
+#endif
+  }
+  return NOT_LISTED;
+}
+
+static long performOnProcess(long number, union word *words) {
+  switch (number) {
+    case SYS_futex: return doFutex(P(0), N(1), N(2), P(3));
+    case SYS_clone: return doClone(N(0), P(CLONE_FUTEX_ARGUMENT));
+    case SYS_execve: return doExecve(P(0), P(1), P(2));
+    case SYS_exit: return doExit(N(0));
+    case SYS_wait4: return doWait(number, words, 2);
+    case SYS_waitid: return doWait(number, words, 3);
+    case SYS_kill: return doKill(N(0), N(1));
+    case SYS_tgkill: return doTgkill(N(0), N(1), N(2));
+    case SYS_tkill: return doTgkill(ME->pid, N(0), N(1));
+    case SYS_rt_sigaction: return doSigaction(N(0), P(1), P(2));
+    case SYS_rt_sigprocmask: return doSigprocmask(N(0), P(1), P(2));
+    case SYS_rt_sigsuspend: return doSigsuspend(P(0));
+    case SYS_rt_sigtimedwait: return doSigtimedwait(P(0), P(1), P(2));
+    case SYS_clock_gettime: return doClockGettime(N(0), P(1));
+    case SYS_gettimeofday: return doGettimeofday(P(0), P(1));
+    case SYS_nanosleep: return doSleep(CLOCK_MONOTONIC, 0, P(0), P(1));
+    case SYS_clock_nanosleep: return doSleep(N(0), N(1), P(2), P(3));
+    case SYS_setitimer: return doSetitimer(N(0), P(1), P(2));
+    case SYS_getitimer: return doSetitimer(N(0), NULL, P(1));
+    case SYS_timer_create: return doTimerCreate(N(0), P(1), P(2));
+    case SYS_timer_settime: return doTimerSettime(N(0), N(1), P(2), P(3));
+    case SYS_timer_gettime: return doTimerSettime(N(0), 0, NULL, P(1));
+    case SYS_timer_delete: return doTimerDelete(N(0));
+    case SYS_sched_yield:
+      sleepFor(YIELD_US);
+      return 0;
+#ifdef __x86_64__
+    case SYS_fork: return doClone(0, NULL);
+    case SYS_vfork: return doClone(CLONE_VM | CLONE_VFORK, NULL);
+    case SYS_pause: return doSigsuspend(NULL);
+    case SYS_alarm: return doAlarm(N(0));
+    case SYS_time: return doTime(P(0));
+#endif
+  }
+  return NOT_LISTED;
+}
+
+static long performOnMachine(long number, union word *words) {
+  switch (number) {
+    case SYS_getrandom: return doGetrandom(P(0), N(1));
+    case SYS_uname: return doUname(P(0));
+    case SYS_sysinfo: return doSysinfo(P(0));
+    case SYS_sched_getaffinity: return doGetaffinity(N(1), P(2));
+    case SYS_statfs:
+    case SYS_fstatfs: return doStatfs(number, words);
+    case SYS_getrusage: return zeroed(P(1), sizeof(struct rusage));
+    case SYS_times: return zeroed(P(0), sizeof(struct tms)) + readClock(CLOCK_MONOTONIC) / TICK_US;
+    case SYS_getcpu: return zeroed(P(0), sizeof(int)) + zeroed(P(1), sizeof(int));
+    case SYS_clock_getres:
+      if (P(1)) *(struct timespec *)P(1) = timespecOf(1);
+      return 0;
+    /* The kernel's 20 is the niceness 0. */
+    case SYS_getpriority: return 20;
+    /* One thread runs at a time, and the user has no further groups. */
+    case SYS_setpriority:
+    case SYS_sched_setaffinity:
+    case SYS_sched_setscheduler:
+    case SYS_getgroups: return 0;
+    case SYS_setgroups: return -EPERM;
+    case SYS_setxattr:
+    case SYS_lsetxattr:
+    case SYS_fsetxattr: return -ENOTSUP;
+    /* Older kernels lack these calls, so programs have another way. */
+    case CLONE3:
+    case OPENAT2:
+    case FACCESSAT2:
+    case FCHMODAT2:
+    case IO_URING_SETUP:
+    case SYS_copy_file_range:
+    case SYS_pidfd_send_signal:
+    case SYS_get_mempolicy: return -ENOSYS;
+  }
+  return NOT_LISTED;
+}
+
+long perform(long number, union word *words) {
+  if (number == CALL_INTERRUPT) return interrupt(N(0) & 1);
+  if (number == CALL_REFUSE) refuse(P(0), P(1));
+  if (number == CALL_SLEEP) {
+    sleepFor(0);
+    return 0;
+  }
+  long result = performOnProcess(number, words);
+  if (result == NOT_LISTED) result = performOnMachine(number, words);
+  if (result != NOT_LISTED) return result;
+  result = performOnDescriptor(number, words);
+  bool isOfPath = result == NOT_LISTED;
+  if (isOfPath) result = performOnPath(number, words);
+  if (result != NOT_LISTED) {
+    countCall(isOfPath);
+    return result;
+  }
+  emit(UNKNOWN_CALL, 0, number, NULL, 0);
+  halt();
+}

@@ -1,0 +1,130 @@
+/* Calls that take a path. The host's files are mounted read-only, so the kernel says when a program tries to change one. */
+#include "library.h"
+#include <sys/file.h>
+
+/* The harness makes the files in this folder when a program first opens them. */
+#define DERIVED OWN "/derived/"
+enum { FIRST_LOCK_RETRY_US = 100, LAST_LOCK_RETRY_US = 10000 };
+
+/* These would differ in a replay. The harness has written fixed ones below OWN/root, and the others do not exist. */
+static const char *const OF_HOST[] = {
+  "/proc/", "/sys/", "/var/lib/libuuid/", "/etc/hosts", "/etc/host.conf", "/etc/hostname", "/etc/gai.conf", "/etc/resolv.conf",
+  "/etc/nsswitch.conf", "/etc/machine-id",
+};
+static const char *const OF_PROCESS[] = { "exe", "cwd", "fd", "maps", "cmdline", "environ" };
+static const char *const STANDARD_OUTPUTS[] = { "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1", "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2" };
+
+static bool startsWith(const char *text, const char *start) {
+  return !strncmp(text, start, strlen(start));
+}
+
+static bool startsWithAny(const char *text, const char *const *starts, size_t count) {
+  while (count > 0 && !startsWith(text, starts[count - 1])) count--;
+  return count > 0;
+}
+
+/* The result is valid until the next call. */
+const char *pathInRun(const char *path) {
+  static char replaced[PATH_MAX];
+  if (!path || !startsWithAny(path, OF_HOST, COUNT(OF_HOST))) return path;
+  if (startsWith(path, "/proc/self/") && startsWithAny(path + strlen("/proc/self/"), OF_PROCESS, COUNT(OF_PROCESS))) return path;
+  size_t digits = startsWith(path, "/proc/") ? strspn(path + strlen("/proc/"), "0123456789") : 0;
+  /* All living processes have the same figures. */
+  if (digits > 0 && sys(SYS_kill, atoi(path + strlen("/proc/")), 0) == 0) {
+    snprintf(replaced, sizeof replaced, OWN "/root/proc/self%s", path + strlen("/proc/") + digits);
+  } else {
+    snprintf(replaced, sizeof replaced, OWN "/root%s", path);
+  }
+  return replaced;
+}
+
+void refuseWrite(const char *path) {
+  static char folder[PATH_MAX];
+  if (!path || path[0] == '/' || sys(SYS_getcwd, folder, sizeof folder) < 0) folder[0] = 0;
+  refuse("writes to %s%s%s, a real file outside of %s and /tmp", folder, *folder ? "/" : "", path ? path : "a descriptor", HOME);
+}
+
+static void markFolderOf(int folder, const char *path) {
+  static char parent[PATH_MAX];
+  snprintf(parent, sizeof parent, "%s", path);
+  char *slash = strrchr(parent, '/');
+  if (slash) slash[1] = 0;
+  markChanged(folder, slash ? parent : ".", true);
+}
+
+/* The record has the path of the file, and that of the program. */
+static void askFor(const char *path) {
+  static char paths[2 * PATH_MAX];
+  size_t size = snprintf(paths, PATH_MAX, "%s", path + strlen(DERIVED) - 1) + 1;
+  long more = size > PATH_MAX ? -1 : sys(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", paths + size, PATH_MAX);
+  if (more < 0) return;
+  emit(NEED, 0, 0, paths, size + more);
+  awaitHarness();
+}
+
+/* Opening the log again would empty it, and would write over the lines of other processes. Returns -1 for other paths. */
+static int outputAt(const char *path) {
+  for (size_t at = 0; at < COUNT(STANDARD_OUTPUTS); at++) {
+    if (!strcmp(path, STANDARD_OUTPUTS[at])) return at < COUNT(STANDARD_OUTPUTS) / 2 ? 1 : 2;
+  }
+  return strcmp(path, OWN "/output") ? -1 : LOG_FD;
+}
+
+long doOpen(int folder, const char *path, int flags, int mode) {
+  if (!path) return -EFAULT;
+  int output = outputAt(path);
+  if (output >= 0) return sys(SYS_fcntl, output, flags & O_CLOEXEC ? F_DUPFD_CLOEXEC : F_DUPFD, 0);
+  path = pathInRun(path);
+  bool isNew = flags & O_CREAT && sys(SYS_faccessat, folder, path, F_OK) != 0;
+  long fd = sys(SYS_openat, folder, path, flags, mode);
+  if (fd == -ENOENT && startsWith(path, DERIVED)) {
+    askFor(path);
+    fd = sys(SYS_openat, folder, path, flags, mode);
+  }
+  if (fd == -EROFS) refuseWrite(path);
+  if (fd < 0 || !(isNew || flags & O_TRUNC)) return fd;
+  if (isNew) markFolderOf(folder, path);
+  noteResized(fd);
+  return fd;
+}
+
+/* A call that creates or removes the name `path`. */
+long changeName(long number, union word *words, int folder, const char *path) {
+  long result = callAt(GATE, number, &words->number);
+  /* A read-only mount refuses before it looks whether the name exists. */
+  bool isRemoval = number == SYS_unlinkat;
+  if (result == -EROFS && isRemoval && sys(SYS_newfstatat, folder, path, &(struct stat){ 0 }, AT_SYMLINK_NOFOLLOW) != 0) return -ENOENT;
+  if (result == -EROFS) refuseWrite(path);
+  if (result != 0) return result;
+  if (!isRemoval) markChanged(folder, path, number == SYS_mkdirat || number == SYS_symlinkat);
+  markFolderOf(folder, path);
+  countChange();
+  return 0;
+}
+
+long doRename(int fromFolder, const char *from, int toFolder, const char *to, int flags) {
+  union word words[6] = { { fromFolder }, { (long)from }, { toFolder }, { (long)to }, { flags } };
+  long result = changeName(SYS_renameat2, words, toFolder, to);
+  if (result == 0) markFolderOf(fromFolder, from);
+  return result;
+}
+
+/* A call that changes the mode or the owner. Without a path, `folder` is the descriptor of the file. */
+long changeStatus(long number, union word *words, int folder, const char *path) {
+  long result = callAt(GATE, number, &words->number);
+  if (result == -EROFS) refuseWrite(path);
+  if (result == 0) markChanged(folder, path, false);
+  return result;
+}
+
+/* Repeats `flock` or `fcntl` with an operation that does not wait. Nothing tells of the release of a lock. */
+long doLock(long number, int fd, int operation, void *argument) {
+  for (int64_t pauseUs = FIRST_LOCK_RETRY_US;; pauseUs = pauseUs < LAST_LOCK_RETRY_US ? 2 * pauseUs : pauseUs) {
+    long result = sys(number, fd, operation, argument);
+    if (result != -EAGAIN && result != -EACCES) return result;
+    struct wait wait = { .endUs = clockUs() + pauseUs, .restarts = true };
+    do result = awaitChange(&wait);
+    while (result == 0);
+    if (endWait(&wait, result) != -ETIMEDOUT) return result;
+  }
+}

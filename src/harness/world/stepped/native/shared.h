@@ -1,0 +1,286 @@
+/*
+ * The memory that the scheduler shares with all threads of a machine. Only the thread that has the turn runs, so nothing here needs a
+ * lock. stepper.ts has the other end of the records.
+ */
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* The machine's disk. It is a private file system in memory, which ends with the scheduler. */
+#define HOME "/dev/shm"
+/* Umpire's own files on that disk. */
+#define OWN HOME "/.umpire"
+#define NEVER INT64_MAX
+#define UNUSED __attribute__((unused))
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+
+enum {
+  SLOTS = 4096,
+  MOST_FILES = 4096,
+  MOST_LISTENERS = 256,
+  MOST_OPTIONS = 12,
+  INTEREST_BITS = 1024,
+  SOCKET_BYTES = 64 << 10,
+  OUTBOX_BYTES = 4 << 20,
+};
+
+/* Every process inherits these descriptors, and the library hides them from the program. */
+enum {
+  SHARED_FD = 900,
+  /* A thread writes to this eventfd when it gives the turn back. */
+  DONE_FD,
+  /* The scheduler learns from these two epoll instances that a descriptor has become readable or writable. */
+  READERS_FD,
+  WRITERS_FD,
+  LOG_FD,
+  LAST_OWN_FD = LOG_FD,
+};
+
+enum kind {
+  /* From the harness. */
+  STEP,
+  UNTIL,
+  START,
+  SIGNAL,
+  PREPARE,
+  OPEN,
+  CONNECTED,
+  CREDIT,
+  SET_CLOCK,
+  COUNT_CHANGES,
+  PROVIDED,
+  /* In both directions. */
+  DATA,
+  SHUT,
+  CLOSE,
+  CLOCK,
+  /* To the harness. */
+  TAKEN,
+  ROOM,
+  KEEP_IDLE,
+  KEEP_INTERVAL,
+  KEEP_COUNT,
+  USER_TIMEOUT,
+  CONNECT,
+  LISTEN,
+  UNLISTEN,
+  NEED,
+  HALTED,
+  LOG,
+  ENDED,
+  UNKNOWN_CALL,
+  FAILED,
+  AHEAD,
+  IDLE,
+};
+
+/* `size` bytes follow. `id` is that of a socket. */
+struct record {
+  uint16_t kind;
+  uint16_t id;
+  uint32_t size;
+  double value;
+};
+
+/* A set of descriptors, as a Bloom filter of their inodes. A false hit only costs a turn in which the thread finds nothing. */
+struct interest {
+  uint64_t words[INTEREST_BITS / 64];
+};
+
+/* One thread. It is free while `pid` is 0. */
+struct slot {
+  int pid;
+  int tid;
+  int parent;
+  /* The futex on which the thread really waits. */
+  int hasTurn;
+  bool isDue;
+  /* Only for main threads. Linux offers a signal to the main thread first, and Python relies on that. */
+  bool hasSignal;
+  bool isEnding;
+  bool isInEpoll;
+  bool isInVfork;
+  /* The child that has to run another program or exit before this thread can take a turn, or 0. */
+  int suspendedFor;
+  int64_t wakeUs;
+  /* The futex that the program waits on, and the place of the thread in the queue of that futex. */
+  const void *awaited;
+  uint64_t ticket;
+  /* The kernel clears this futex when the thread ends. */
+  const void *joined;
+  /* Where a thread continues after `clone`, and its signal mask after `clone` or `execve`. */
+  uintptr_t resumeAt;
+  uint64_t mask;
+  struct interest interest;
+};
+
+/* A timer that sends a signal. The id -1 is the timer of `setitimer`. It is free while `pid` is 0. */
+struct timer {
+  int pid;
+  int id;
+  int signal;
+  int clock;
+  union sigval value;
+  int64_t dueUs;
+  int64_t intervalUs;
+};
+
+/* IPv4 addresses are stored in their mapped form. */
+struct endpoint {
+  struct in6_addr address;
+  uint16_t port;
+};
+
+/* What the program sees of an Internet socket. TCP has timers in the kernel, so the real socket is a Unix socket. */
+struct socket {
+  enum { IS_FRESH, IS_LISTENING, IS_CONNECTING, IS_CONNECTED, IS_REFUSED } state;
+  int family;
+  int type;
+  /* The next call on the socket fails with this error. */
+  int error;
+  /* The scheduler has the other end, so the id is not free. */
+  bool isHeld;
+  bool resetsAtClose;
+  struct endpoint local;
+  struct endpoint peer;
+  int optionCount;
+  struct option {
+    int level;
+    int name;
+    int64_t value[2];
+  } options[MOST_OPTIONS];
+};
+
+/* The harness chooses the ids of incoming connections below FIRST_OWN_ID. Outgoing connections lead to the scheduler at EXCHANGE_ID. */
+enum { EXCHANGE_ID = 0, FIRST_OWN_ID = 32768, LAST_OWN_ID = 60999, IDS = 1 << 16 };
+/* These bytes fill a socket while it connects, so that it is not writable. The scheduler drops them. */
+enum { FILLER_BYTES = SOCKET_BYTES * 5 / 8 };
+
+/* It fills whole pages, because the scheduler maps it over a variable. */
+struct __attribute__((aligned(1 << 16))) shared {
+  /* The true time. */
+  int64_t nowUs;
+  /* The last reading of a clock. It may be a little ahead of the simulation. */
+  int64_t readUs;
+  /* The monotonic clock is 0 at this time. */
+  int64_t bootUs;
+  /* The error of the wall clock. */
+  struct skew {
+    double offsetUs;
+    double sinceUs;
+    double drift;
+  } skew;
+  uint64_t random;
+  uint64_t tickets;
+  dev_t disk;
+  struct in6_addr address;
+  char hostname[65];
+  /* Directory listings leave out these names and absolute paths. Each ends with a zero byte, and an empty one ends the list. */
+  char unlisted[8192];
+  /* The harness is the only client, so an interruption would show nothing and only take time. */
+  bool isPreparing;
+  /* The machine halts after so many further changes of its disk. With 0 they are not counted. */
+  int changesLeft;
+  bool isHalted;
+  /* The first process has installed the seccomp filter, which all others inherit. */
+  bool hasFilter;
+  /* The slot of the thread that has the turn. */
+  int running;
+  /* The thread or process that is being created. `hasBegun` is a futex. */
+  struct birth {
+    int slot;
+    int hasBegun;
+    bool sharesMemory;
+  } birth;
+  int slotCount;
+  struct slot slots[SLOTS];
+  int timerCount;
+  struct timer timers[SLOTS];
+  int lastId;
+  int listenerCount;
+  int listeners[MOST_LISTENERS];
+  struct socket sockets[IDS];
+  size_t outBytes;
+  char outbox[OUTBOX_BYTES];
+};
+
+extern struct shared *shared;
+
+#define EACH_SLOT(one) for (struct slot *one = shared->slots; one < shared->slots + shared->slotCount; one++)
+#define EACH_TIMER(one) for (struct timer *one = shared->timers; one < shared->timers + shared->timerCount; one++)
+
+/* This is the output function of SplitMix64. */
+static inline uint64_t mixed(uint64_t bits) {
+  bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
+  bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
+  return bits ^ bits >> 31;
+}
+
+static inline uint64_t randomBelow(uint64_t limit) {
+  shared->random += 0x9e3779b97f4a7c15;
+  return mixed(shared->random) % limit;
+}
+
+static inline int64_t wallUsAt(int64_t trueUs) {
+  struct skew skew = shared->skew;
+  return trueUs + (int64_t)skew.offsetUs + (int64_t)((trueUs - skew.sinceUs) * skew.drift);
+}
+
+static inline void emit(enum kind kind, int id, double value, const void *bytes, size_t size) {
+  struct record head = { kind, id, size, value };
+  char *end = mempcpy(shared->outbox + shared->outBytes, &head, sizeof head);
+  if (size > 0) memcpy(end, bytes, size);
+  shared->outBytes += sizeof head + size;
+}
+
+/* Gives a process the turn, so that it takes a signal. After its main thread, the scheduler wakes the other threads. */
+static inline void noteSignal(int pid) {
+  EACH_SLOT(one) {
+    if (one->pid == pid && one->tid == pid) one->isDue = one->hasSignal = true;
+  }
+}
+
+static inline void releaseVforkParent(int child) {
+  EACH_SLOT(one) {
+    if (one->suspendedFor != child) continue;
+    one->suspendedFor = 0;
+    one->isDue = true;
+  }
+}
+
+/* Threads that wait for a file from the harness have this address as their futex. */
+#define AWAITS_HARNESS ((const void *)1)
+
+/* The abstract name of a Unix socket holds its id. */
+struct name {
+  sa_family_t family;
+  char prefix[6];
+  uint16_t id;
+};
+
+static inline struct name nameOf(int id) {
+  return (struct name){ AF_UNIX, "\0umpir", id };
+}
+
+/* Returns -1 for a name that the program has chosen. */
+static inline int idIn(const struct name *name, socklen_t size) {
+  bool isOurs = size == sizeof *name && name->prefix[0] == 0 && !strncmp(name->prefix + 1, "umpir", 5);
+  return isOurs ? name->id : -1;
+}
