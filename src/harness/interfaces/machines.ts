@@ -8,6 +8,7 @@ import type { HeldNetwork } from './held-network.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { Operator } from './operator.ts';
 import type { Injection } from './primitives.ts';
+import type { SourceLines } from './result.ts';
 
 export type Machines = SimulatedMachines | RealMachines | PipedMachines;
 
@@ -27,6 +28,18 @@ export interface CoreMachines extends RandomSimulation {
 /** Unchanged Node.js programs in a simulation. They are driven only once, and end a callback that does not return by themselves. */
 export interface ProgramMachines extends RandomSimulation, Bootstrapping {
   readonly kind: 'programs';
+  /** For Python nodes. It has to be called before they start. */
+  stopInPdb(moment: Moment, stopped: () => void): void;
+}
+
+/** Where a debugger stops. */
+export interface Moment {
+  /** Nanoseconds on the world's clock. */
+  readonly time: number;
+  /** Default: any node. */
+  readonly node?: number | undefined;
+  /** The line of the finding at this very time. It may be in a package. */
+  readonly place?: Pick<SourceLines, 'file' | 'line'> | undefined;
 }
 
 /** Simulated handlers of messages. They have no addresses and no disks, because the harness carries their messages. */

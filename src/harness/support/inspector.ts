@@ -13,3 +13,6 @@ export const isInspected = (): boolean =>
 
 /** Call it before a worker starts. A debugger of this thread also reaches that worker, which cannot see that by itself. */
 export const passOnInspection = (): void => setEnvironmentData(KEY, isInspected());
+
+/** For a debugger that is not Node's own. */
+export const setInspected = (isOn: boolean): void => setEnvironmentData(KEY, isOn);

@@ -5,18 +5,9 @@
 import type { Debugger, Session } from 'node:inspector';
 import { isOwnFile } from '../../build/installation.ts';
 import { originalOf, pathOf } from '../../build/source-maps.ts';
-import type { SourceLines } from '../../harness/interfaces/result.ts';
+import type { Moment } from '../../harness/interfaces/machines.ts';
 import { CLIENTS } from '../../harness/interfaces/world.ts';
 import { inspector } from '../../harness/support/inspector.ts';
-
-export interface Moment {
-  /** Nanoseconds on the world's clock. */
-  readonly time: number;
-  /** Default: any node. */
-  readonly node?: number | undefined;
-  /** The line of the finding at this very time. It may be in a package. */
-  readonly place?: Pick<SourceLines, 'file' | 'line'> | undefined;
-}
 
 /** The conditions of the breakpoints use this global. */
 const GLOBAL = '$$umpireBreak';

@@ -9,6 +9,7 @@ import { holdNodeFiles } from '../../harness/store/node-files.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
 import { isInspected } from '../../harness/support/inspector.ts';
 import type { Say } from '../engine/debugging.ts';
+import { mayStop } from '../engine/debugging.ts';
 import {
   type Engine,
   type SimulationRun,
@@ -102,8 +103,8 @@ export async function* runAll<Task extends RunTask>(
     const { plan, keep = 'always' } = task;
     const { limitMs = limitMsOf(plan) } = options;
     const late = new AbortController();
-    const mayStop = isInspected() || debug?.debugging.port !== undefined;
-    const timer = mayStop ? undefined : setTimeout(() => late.abort(), limitMs);
+    const hasNoLimit = isInspected() || mayStop(debug?.debugging);
+    const timer = hasNoLimit ? undefined : setTimeout(() => late.abort(), limitMs);
     const signal = AbortSignal.any([context.signal, left, late.signal]);
     try {
       let run: Ended;

@@ -13,6 +13,7 @@ import { signatureOf } from '../../harness/shrink/shrink.ts';
 import { upgradeChecks } from '../../harness/store/migrations/result.ts';
 import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
 import { changedVersions } from '../../harness/world/programs/versions.ts';
+import { mayStop } from '../engine/debugging.ts';
 import { Meter } from '../engine/meter.ts';
 import { type DebugRequest, describeWorld, type FinishedRun } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
@@ -63,7 +64,7 @@ export async function replay(
   stored.source.requireReplay?.(plan, asked);
   const { world, ...prepared } = await prepareToRun(stored, asked, given);
   const context = { ...prepared.context, debug: request.debug };
-  if (world !== 'simulation' && request.debug?.debugging.port !== undefined) {
+  if (world !== 'simulation' && mayStop(request.debug?.debugging)) {
     throw new UsageError({
       code: 'debugger-needs-simulation',
       what: `A debugger cannot stop a run in ${describeWorld(world)}.`,
@@ -105,6 +106,12 @@ async function replayInSimulation(
   const { traceHash } = run.result;
   if (earlier?.world !== 'simulation' || earlier.traceHash === null || signal.aborted)
     return summary;
+  if (context.debug?.debugging.usesPdb === true) {
+    progress.line(
+      'pdb runs inside of the program, so after the stop this run may differ from the stored one',
+    );
+    return summary;
+  }
   // A run that broke off has no whole trace, and has not loaded all of its files.
   if (run.result.verdict === 'harness-error' && earlier.verdict !== 'harness-error') return summary;
   const versions = changedVersions(earlier.environment, run.result.environment);

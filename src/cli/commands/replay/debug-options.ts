@@ -5,10 +5,10 @@ import { resolve } from 'node:path';
 import { printable } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { formatTime } from '../../../checker/report.ts';
+import type { Moment } from '../../../harness/interfaces/machines.ts';
 import { ExitCode } from '../../../harness/interfaces/result.ts';
 import { CLIENTS } from '../../../harness/interfaces/world.ts';
 import { inspector } from '../../../harness/support/inspector.ts';
-import type { Moment } from '../../../jobs/engine/break-at.ts';
 import type { DebugRequest } from '../../../jobs/engine/run-context.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
 import type { StoredPlan } from '../../../jobs/tasks/replay.ts';
@@ -37,12 +37,13 @@ export async function debugRequestOf(
   const breakAt = momentOf(options, stored);
   const isInspected = (inspect ?? inspectPort ?? breakAt) !== undefined;
   if (!isInspected && logs === undefined) return undefined;
-  const port = isInspected ? await freePort(inspectPort ?? DEFAULT_PORT) : undefined;
+  const usesPdb = breakAt !== undefined && stored.earlier?.environment?.Python !== undefined;
+  const port = isInspected && !usesPdb ? await freePort(inspectPort ?? DEFAULT_PORT) : undefined;
   if (isInspected) shell.signal.addEventListener('abort', () => endBySignal(shell));
   // At a terminal the lines have to avoid the progress bar.
   const isPiped = !process.stdout.isTTY && options.json !== true;
   return {
-    debugging: { port, breakAt, showsLogs: logs },
+    debugging: { port, breakAt, usesPdb, showsLogs: logs },
     print({ node, time, text }) {
       const start = `${formatTime(time).padStart(9)}  ${node === CLIENTS ? 'test  ' : `node ${node}`}  `;
       for (const line of text.split('\n').map((one) => start + printable(one))) {

@@ -9,6 +9,7 @@ import { isNodeCommand, launchOf } from './command.ts';
 import type { Computer } from './computer.ts';
 import type { ProgramExit } from './guest.ts';
 import { runMain } from './loader.ts';
+import { type PdbRequest, PdbStop } from './python/python.ts';
 import type { Site } from './site.ts';
 import { machineFor, steppedLaunchOf } from './stepped-program.ts';
 import { ask } from './test-process.ts';
@@ -26,6 +27,8 @@ export interface ProgramHost
   /** `files` are all that it has been given. They are installed already. */
   start(program: NodeProgram): void;
   setPaused(isPaused: boolean): void;
+  /** Only for stepped programs. */
+  stopInPdb?(request: PdbRequest): PdbStop;
   /** Makes all files durable. */
   flushAll(): void;
   /** Asks the running program for its clocks. The result is undefined if it does not respond in time. */
@@ -126,6 +129,10 @@ class SteppedHost implements ProgramHost {
 
   setClock(offsetMs: number, ratePerMille?: number): void {
     this.#stepped.setClock(offsetMs, ratePerMille);
+  }
+
+  stopInPdb(request: PdbRequest): PdbStop {
+    return new PdbStop(this.#stepped, request);
   }
 
   flushAll(): void {

@@ -43,6 +43,7 @@ import { ProgramServiceSite } from './simulated-service.ts';
 import { Site, type SiteOptions } from './site.ts';
 import { SteppedClient } from './stepped-client.ts';
 import { notSimulated } from './stepped-program.ts';
+import { stopInPdb } from './stop-in-pdb.ts';
 import { TestProcess } from './test-process.ts';
 import { versionsOf } from './versions.ts';
 
@@ -106,6 +107,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       fingerprint: () => this.#fingerprint(),
       onTurn: (listener) => this.#onTurn(listener),
       bootstrap: () => this.#test.bootstrap(),
+      stopInPdb: (moment, stopped) => stopInPdb(this.#site, this.#hosts, moment, stopped),
     };
     this.#computers = Array.from({ length: plan.cluster.nodes }, (_, index) =>
       this.#addComputer(index + 1, { name: `node ${index + 1}`, hostname: hostnameOf(index + 1) }),
@@ -357,8 +359,10 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   }
 
   #fingerprint(): Fingerprint {
-    const { hash, sources, servers } = this.#site;
-    return { traceHash: hash.hex(), environment: versionsOf(sources, servers) };
+    const { hash, sources, servers, pythons } = this.#site;
+    const Python = this.#computers.map(({ machine }) => pythons.get(machine)).find(Boolean);
+    const environment = { ...versionsOf(sources, servers), ...(Python && { Python }) };
+    return { traceHash: hash.hex(), environment };
   }
 
   #addComputer(node: number, names: Pick<ComputerOptions, 'name' | 'hostname'>): Computer {

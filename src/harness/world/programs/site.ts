@@ -5,7 +5,7 @@ import { RandomStreams } from '../../../base/prng.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { isInspected } from '../../support/inspector.ts';
 import { endsWithin, STEP_LIMIT_MS } from '../shared/watchdog.ts';
-import type { WatchSegment } from '../simulation/network.ts';
+import type { Machine, WatchSegment } from '../simulation/network.ts';
 import { rangeUs, Stage } from '../simulation/stage.ts';
 import type { Audit } from './audit.ts';
 import {
@@ -63,6 +63,12 @@ export class Site extends Stage implements Surroundings {
   readonly sources = new Map<string, string>();
   /** The versions of the real servers in this run. */
   readonly servers: Set<string> = new Set();
+  /** The interpreter of each machine on which Python has run. */
+  readonly pythons = new Map<Machine, string>();
+  /** Stepped programs may use the terminal, for a debugger. */
+  hasTerminal = false;
+  /** Called after each step of a stepped machine. */
+  afterStep: (() => void) | undefined;
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;

@@ -1,6 +1,6 @@
 /** Runs a user's program that is not a Node.js program on a stepped machine. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import process from 'node:process';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
@@ -9,7 +9,8 @@ import { HarnessError } from '../../support/harness-error.ts';
 import { HOME, type Launch, LIBRARY, OUTPUT_FILE, visiblePaths } from '../stepped/launch.ts';
 import { SteppedMachine, type SteppedMachineOptions } from '../stepped/stepped-machine.ts';
 import { withInherited } from './command.ts';
-import { moduleAt, PYTHON_CACHE, PYTHON_VARIABLES } from './python.ts';
+import { moduleAt } from './python/bytecode.ts';
+import { installPythonModules, PYTHON_CACHE, pythonVariables } from './python/python.ts';
 import type { Site } from './site.ts';
 
 const ADVICE = 'Use real nodes, with --world process.';
@@ -32,7 +33,7 @@ export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeP
     command: ['env', '--', ...command],
     environment: {
       ...given,
-      ...PYTHON_VARIABLES,
+      ...pythonVariables(given.PYTHONPATH),
       [ASSERTION_FILE]: OUTPUT_FILE,
       LD_PRELOAD: [LIBRARY, ...(given.LD_PRELOAD ? [given.LD_PRELOAD] : [])].join(':'),
     },
@@ -59,12 +60,16 @@ export function machineFor(
 ): SteppedMachine {
   const derive = (path: string, program: string): Uint8Array | undefined => {
     const module = moduleAt(path, program);
-    if (module !== undefined) site.sources.set(module.source, module.digest);
-    return module?.bytecode;
+    if (module === undefined) return undefined;
+    site.sources.set(module.source, module.digest);
+    site.pythons.set(options.machine, basename(program));
+    return module.bytecode;
   };
   const visible = visiblePaths(steppedLaunchOf(first));
   try {
-    return new SteppedMachine({ ...options, site, visible, advice: ADVICE, derive });
+    const machine = new SteppedMachine({ ...options, site, visible, advice: ADVICE, derive });
+    installPythonModules(machine);
+    return machine;
   } catch (error) {
     throw notSimulated(first, messageOf(error));
   }

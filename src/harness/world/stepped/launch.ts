@@ -29,13 +29,20 @@ export interface Launch {
 
 const PATH_BYTES = 8192;
 
+/** npm adds an entry for each folder above the project, whether it exists or not. */
+const isUsefulInPath = (entry: string): boolean =>
+  !entry.endsWith('/node_modules/.bin') || existsSync(entry);
+
 /**
  * The size of the environment moves the addresses in a process, and some programs take random numbers or the order of a set from
  * addresses. `npm run` puts the project's folder into PATH, so without a fixed length each checkout would have another trace.
  */
-function padded(given: string | undefined): string {
-  const path = `${given}:/`;
-  return path + '/'.repeat(Math.max(0, PATH_BYTES - Buffer.byteLength(path)));
+function padded(given = ''): string {
+  const path = [...new Set(given.split(':'))].filter(isUsefulInPath).join(':');
+  const missing = Math.max(0, PATH_BYTES - Buffer.byteLength(path));
+  // One entry could be longer than a path may be.
+  const slashes = [0, 1, 2].map((index) => '/'.repeat(Math.floor((missing + index) / 3)));
+  return [path, ...slashes.map((end) => `/nonexistent${end}`)].join(':');
 }
 
 export function startOrder(launch: Launch, seed = 0): Order {

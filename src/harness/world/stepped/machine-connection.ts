@@ -13,7 +13,10 @@ const NO_BYTES = Buffer.alloc(0);
 export class MachineConnection implements SocketOwner {
   readonly kernel = {
     hasUnread: (): boolean => this.#input.length > 0,
-    ended: (): void => this.#end({ kind: 'shut' }),
+    ended: (): void => {
+      this.#hasPeerEnded = true;
+      this.#end({ kind: 'shut' });
+    },
   };
   holdsLocks = false;
   readonly #id: number;
@@ -24,6 +27,7 @@ export class MachineConnection implements SocketOwner {
   /** The bytes of the peer that the program has not taken. */
   #input: Uint8Array = NO_BYTES;
   #isFull = false;
+  #hasPeerEnded = false;
   /** How the peer has ended. The program learns of a `shut` after the bytes. */
   #ending: Order | undefined;
   /** How the program has ended. The peer learns it after the bytes. */
@@ -142,7 +146,9 @@ export class MachineConnection implements SocketOwner {
   }
 
   closed(_reason: string, code: CloseCode): void {
-    this.#end({ kind: 'close', value: code === 'EOF' ? 0 : constants.errno[code] });
+    // After the peer's FIN, a reset shows only as EPIPE at the next write.
+    const isOrderly = code === 'EOF' || (code === 'ECONNRESET' && this.#hasPeerEnded);
+    this.#end({ kind: 'close', value: isOrderly ? 0 : constants.errno[code] });
   }
 
   #order(order: Order): void {

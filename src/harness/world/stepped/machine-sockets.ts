@@ -112,13 +112,14 @@ export class MachineSockets {
     const [listener, addresses] = chosen;
     const local = addresses.get(key) as string;
     const peer = isLoopback(local) ? local : socket.remote.address;
-    const port = Buffer.from(Uint16Array.of(listener).buffer);
     do this.#lastId = this.#lastId === LAST_ID ? FIRST_ID : this.#lastId + 1;
     while (this.#connections.has(this.#lastId));
     const connection = this.#add(this.#lastId);
+    const peerPort = dialled.get(socket.dialler)?.[0].port ?? this.#lastId;
+    const numbers = Buffer.from(Uint16Array.of(peerPort, listener).buffer);
     connection.accept(
       socket,
-      Buffer.concat([addressBytes(local), addressBytes(peer), port]),
+      Buffer.concat([addressBytes(local), addressBytes(peer), numbers]),
       reader?.(),
     );
     return connection;

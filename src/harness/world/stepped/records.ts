@@ -6,6 +6,7 @@ const KINDS = [
   'until',
   'start',
   'signal',
+  'signal-all',
   'prepare',
   'open',
   'connected',

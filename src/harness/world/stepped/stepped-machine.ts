@@ -21,6 +21,8 @@ export interface SteppedSite extends Stage {
   /** Addresses by host name. */
   readonly hosts: ReadonlyMap<string, string>;
   readonly cleanups: Set<() => void>;
+  readonly hasTerminal: boolean;
+  readonly afterStep: (() => void) | undefined;
   fail(what: string, next: string): void;
   witness(who: string, kind: string, text?: string): void;
 }
@@ -83,7 +85,12 @@ export class SteppedMachine {
     this.#options = options;
     this.#prng = site.streams.stream(`server/${name}`);
     const hostname = machine.name.replace(/[^\w.-]/g, '-');
-    this.#stepper = new Stepper({ address: machine.address, hostname, visible });
+    this.#stepper = new Stepper({
+      address: machine.address,
+      hostname,
+      visible,
+      hasTerminal: site.hasTerminal,
+    });
     site.cleanups.add(this.close);
     this.folder = this.#stepper.folder;
     this.disk = new ServerDisk(this.folder);
@@ -136,6 +143,11 @@ export class SteppedMachine {
     const limit = this.#options.site.queue.after(graceMs * 1000, () => this.kill(() => {}));
     this.#awaitEnd(done, () => limit.cancel());
     if (this.isRunning) this.#order({ kind: 'signal', value: constants.signals[signal] });
+  }
+
+  /** Sends a signal to each process of the machine. */
+  signalAll(signal: NodeJS.Signals): void {
+    this.#order({ kind: 'signal-all', value: constants.signals[signal] });
   }
 
   /** Kills the program. Its unflushed writes may be lost. */
@@ -219,6 +231,7 @@ export class SteppedMachine {
       orders.push({ kind: 'until', value: epochUs + untilUs });
     }
     const records = this.#stepper.exchange(epochUs + queue.nowUs, orders);
+    this.#options.site.afterStep?.();
     const ahead = records.at(-2);
     if (ahead?.kind === 'ahead') {
       // The program took its input at once, and all other records belong to the time that it has reached.

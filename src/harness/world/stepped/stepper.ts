@@ -14,6 +14,8 @@ export interface StepperOptions {
   readonly hostname?: string;
   /** The entries of the host's /tmp and /run that the programs see. */
   readonly visible?: readonly string[];
+  /** The programs get the standard input and output of this process, for a debugger. */
+  readonly hasTerminal?: boolean;
   /** The real time after which a thread that does not wait ends the run. */
   readonly limitMs?: number;
 }
@@ -42,7 +44,7 @@ export class Stepper {
     const words = [`::ffff:${address}`, hostname, `${limitMs}`, ...visible];
     this.#child = spawn(scheduler, words, {
       env: {},
-      stdio: ['pipe', 'ignore', 'ignore'],
+      stdio: ['pipe', 'ignore', 'ignore', ...(options.hasTerminal === true ? [0, 1] : [])],
       // Ctrl-C must not reach the programs before the harness.
       detached: true,
     });

@@ -50,7 +50,10 @@ enum {
   READERS_FD,
   WRITERS_FD,
   LOG_FD,
-  LAST_OWN_FD = LOG_FD,
+  /* The user's terminal, for a debugger in the program. In other runs they are /dev/null. */
+  TERMINAL_IN_FD,
+  TERMINAL_OUT_FD,
+  LAST_OWN_FD = TERMINAL_OUT_FD,
 };
 
 enum kind {
@@ -59,6 +62,7 @@ enum kind {
   UNTIL,
   START,
   SIGNAL,
+  SIGNAL_ALL,
   PREPARE,
   OPEN,
   CONNECTED,
@@ -194,8 +198,10 @@ struct __attribute__((aligned(1 << 16))) shared {
   char hostname[65];
   /* Directory listings leave out these names and absolute paths. Each ends with a zero byte, and an empty one ends the list. */
   char unlisted[8192];
-  /* The harness is the only client, so an interruption would show nothing and only take time. */
-  bool isPreparing;
+  /* No thread is interrupted, because the harness is the only client, or because a debugger is in use. */
+  bool isUndisturbed;
+  /* The running thread waits for the user, so no time limit applies. */
+  bool isAtTerminal;
   /* The machine halts after so many further changes of its disk. With 0 they are not counted. */
   int changesLeft;
   bool isHalted;

@@ -42,7 +42,7 @@ void chooseInterruption(void) {
   comparisonsLeft = callsLeft = 0;
   allocationsLeft = LONG_ALLOCATIONS;
   isLong = true;
-  if (!isServing || shared->isPreparing) return;
+  if (!isServing || shared->isUndisturbed) return;
   isThreaded |= lastThread != 0 && lastThread != ME->tid;
   lastThread = ME->tid;
   /* A first process with one thread usually only starts others, or has nobody to race with. */

@@ -56,7 +56,19 @@ long doRecvfrom(int fd, struct iovec part, int flags, void *from, socklen_t *fro
   return size;
 }
 
+/* This really waits, so simulated time stands still. */
+static long useTerminal(int fd, const struct iovec *parts, int count) {
+  shared->isUndisturbed = shared->isAtTerminal = true;
+  chooseInterruption();
+  struct pollfd asked = { fd, fd == TERMINAL_IN_FD ? POLLIN : POLLOUT, 0 };
+  sys(SYS_ppoll, &asked, 1, NULL, NULL);
+  long result = sys(fd == TERMINAL_IN_FD ? SYS_readv : SYS_writev, fd, parts, count);
+  shared->isAtTerminal = false;
+  return result;
+}
+
 long doRead(int fd, const struct iovec *parts, int count) {
+  if (fd == TERMINAL_IN_FD) return useTerminal(fd, parts, count);
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
   if (sizeOf(parts, count) == 0) return 0;
@@ -120,6 +132,7 @@ static long writeToPipe(int fd, const struct iovec *parts, int count) {
 
 /* The offset -1 means the position of the descriptor. */
 long doWrite(int fd, const struct iovec *parts, int count, off_t offset) {
+  if (fd == TERMINAL_OUT_FD) return useTerminal(fd, parts, count);
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
   if (isOnDisk(&file)) return writeToDisk(fd, &file, parts, count, offset);

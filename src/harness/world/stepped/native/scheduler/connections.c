@@ -159,6 +159,7 @@ void forgetClosedListeners(void) {
 struct opening {
   struct in6_addr local;
   struct in6_addr peer;
+  uint16_t peerPort;
   uint16_t listener;
 };
 
@@ -169,7 +170,7 @@ void openConnection(struct record order, const char *bytes) {
   *accepted = shared->sockets[opening.listener];
   accepted->state = IS_CONNECTED;
   accepted->local.address = opening.local;
-  accepted->peer = (struct endpoint){ opening.peer, order.id };
+  accepted->peer = (struct endpoint){ opening.peer, opening.peerPort };
   int fd = newSocket();
   struct name to = nameOf(opening.listener);
   bool isAccepted = bindTo(fd, order.id) && connect(fd, (void *)&to, sizeof to) == 0;

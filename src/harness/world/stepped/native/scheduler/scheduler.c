@@ -135,7 +135,7 @@ static bool runThread(struct slot *one) {
   __atomic_store_n(&one->hasTurn, 1, __ATOMIC_RELEASE);
   syscall(SYS_futex, &one->hasTurn, FUTEX_WAKE, 1, NULL);
   while (poll(ends, COUNT(ends), SLICE_MS) <= 0) {
-    waitedMs += SLICE_MS;
+    if (!memory.isAtTerminal) waitedMs += SLICE_MS;
     if (waitedMs > limitMs) failAsStuck(one->pid);
   }
   if (ends[2].revents) _exit(0);
@@ -301,8 +301,12 @@ static void serveOrder(struct record order, char *bytes) {
       return startProgram(order, bytes);
     case SIGNAL:
       return signalProgram(order.value);
+    case SIGNAL_ALL:
+      kill(-1, order.value);
+      EACH_SLOT(one) noteSignal(one->pid);
+      return;
     case PREPARE:
-      memory.isPreparing = order.value != 0;
+      memory.isUndisturbed = order.value != 0;
       return;
     case SET_CLOCK:
       memcpy(&memory.skew, bytes, sizeof memory.skew);
@@ -362,6 +366,9 @@ static void shareMemory(void) {
 int main(int count, char **words) {
   if (count < 4) return 64;
   limitMs = atoi(words[3]);
+  bool hasTerminal = fcntl(4, F_GETFD) >= 0;
+  keepAs(TERMINAL_IN_FD, hasTerminal ? 3 : open("/dev/null", O_RDONLY));
+  keepAs(TERMINAL_OUT_FD, hasTerminal ? 4 : open("/dev/null", O_WRONLY));
   enterSandbox(words + 4);
   shareMemory();
   beginConnections();

@@ -1,22 +1,13 @@
 /**
- * What a simulation does for Python. Whether a module is compiled or read from `__pycache__` changes the addresses of all later objects,
+ * The bytecode of Python modules. Whether a module is compiled or read from `__pycache__` changes the addresses of all later objects,
  * and with them the order of sets. So Python gets its bytecode only from Umpire, which compiles it outside of the run.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { keptFile } from '../../support/kept-files.ts';
-import { DERIVED_FOLDER, HOME } from '../stepped/launch.ts';
-
-export const PYTHON_VARIABLES = {
-  PYTHONPYCACHEPREFIX: `${HOME}/${DERIVED_FOLDER}`,
-  PYTHONDONTWRITEBYTECODE: '1',
-  // Threads are interrupted at calls of `malloc`. With its own allocator, Python would hardly make any.
-  PYTHONMALLOC: 'malloc',
-};
-
-export const PYTHON_CACHE = '__pycache__';
+import { keptFile } from '../../../support/kept-files.ts';
+import { HOME } from '../../stepped/launch.ts';
 
 /**
  * Prints the bytecode of each file, behind its size. The head says that Python need not compare it with the source. A file that does

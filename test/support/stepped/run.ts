@@ -1,0 +1,36 @@
+/** Runs one command on a stepped machine, without a workload. */
+import { Computer } from '../../../src/harness/world/programs/computer.ts';
+import { hostFor } from '../../../src/harness/world/programs/program-host.ts';
+import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
+import { Site } from '../../../src/harness/world/programs/site.ts';
+
+export const PYTHON = process.env.UMPIRE_TEST_PYTHON ?? '/usr/bin/python3';
+
+/** `onLine` gets each line of output with the controls of the machine. The run ends when the program exits by itself. */
+export function runStepped(program, { seed = '1', onLine = (_line, _controls) => {} } = {}) {
+  const knobs = { networkLatencyMs: [1, 2], splitPerMille: 0 };
+  const site = new Site({ seed, knobs, patch() {} });
+  const lines = [];
+  let exit;
+  const computer = new Computer(site, {
+    name: 'node 1',
+    hostname: 'n1',
+    print(line) {
+      lines.push(line);
+      onLine(line, { host, restart: () => host.start(program) });
+    },
+    onExit(ended) {
+      exit = ended;
+    },
+  });
+  const host = hostFor(site, computer, program);
+  host.install(program.files);
+  host.start(program);
+  return inNewTurn(() => {
+    const failure = site.drive(() => exit !== undefined);
+    return { lines, exit, failure, hash: site.hash.hex(), nowUs: site.queue.nowUs };
+  });
+}
+
+export const runPython = (source, options) =>
+  runStepped({ command: [PYTHON, '-u', '-c', source] }, options);
