@@ -10,7 +10,13 @@ import { HOME, type Launch, LIBRARY, OUTPUT_FILE, visiblePaths } from '../steppe
 import { SteppedMachine, type SteppedMachineOptions } from '../stepped/stepped-machine.ts';
 import { withInherited } from './command.ts';
 import { moduleAt } from './python/bytecode.ts';
-import { installPythonModules, PYTHON_CACHE, pythonVariables } from './python/python.ts';
+import {
+  IGNORES_VARIABLES,
+  installPythonModules,
+  PYTHON_CACHE,
+  PYTHON_VARIABLES,
+  pythonPathBefore,
+} from './python/python.ts';
 import type { Site } from './site.ts';
 
 const ADVICE = 'Use real nodes, with --world process.';
@@ -33,12 +39,13 @@ export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeP
     command: ['env', '--', ...command],
     environment: {
       ...given,
-      ...pythonVariables(given.PYTHONPATH),
+      PYTHONPATH: pythonPathBefore(given.PYTHONPATH),
       [ASSERTION_FILE]: OUTPUT_FILE,
       LD_PRELOAD: [LIBRARY, ...(given.LD_PRELOAD ? [given.LD_PRELOAD] : [])].join(':'),
     },
     cwd,
     files,
+    keptVariables: PYTHON_VARIABLES,
     unlisted: [PYTHON_CACHE, ...resultsFolder()],
   };
 }
@@ -58,7 +65,8 @@ export function machineFor(
   first: NodeProgram,
   options: Pick<SteppedMachineOptions, 'name' | 'machine' | 'print' | 'onExit'>,
 ): SteppedMachine {
-  const derive = (path: string, program: string): Uint8Array | undefined => {
+  const derive = (path: string, program: string): Uint8Array | string | undefined => {
+    if (path.includes(`/${PYTHON_CACHE}/`)) return IGNORES_VARIABLES;
     const module = moduleAt(path, program);
     if (module === undefined) return undefined;
     site.sources.set(module.source, module.digest);

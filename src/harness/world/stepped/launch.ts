@@ -14,6 +14,8 @@ export const LIBRARY = `${HOME}/${OWN_FOLDER}/library.so`;
 export const OUTPUT_FILE = `${HOME}/${OWN_FOLDER}/output`;
 /** When a program opens a missing file below this folder, `derive` is asked for it. */
 export const DERIVED_FOLDER = `${OWN_FOLDER}/derived`;
+/** An executable file below this folder runs instead of the host's program with the same path. */
+export const STAND_INS_FOLDER = `${OWN_FOLDER}/stand-ins`;
 
 export interface Launch {
   /** It runs outside of the simulation, until it starts a program with the library in LD_PRELOAD. */
@@ -23,8 +25,10 @@ export interface Launch {
   readonly cwd?: string | undefined;
   /** Text files by their paths on the disk. */
   readonly files?: Readonly<Record<string, string>> | undefined;
-  /** Names and absolute paths that directory listings leave out, because they come and go between two runs. */
+  /** Names and absolute paths that directory listings leave out, because they come and go between two runs. `derive` is told when a file below such a name is opened. */
   readonly unlisted?: readonly string[];
+  /** Child programs get these variables even if their parent leaves them out. */
+  readonly keptVariables?: Readonly<Record<string, string>>;
 }
 
 const PATH_BYTES = 8192;
@@ -45,19 +49,23 @@ function padded(given = ''): string {
   return [path, ...slashes.map((end) => `/nonexistent${end}`)].join(':');
 }
 
-export function startOrder(launch: Launch, seed = 0): Order {
-  const { command, environment = {}, cwd = HOME, unlisted = [] } = launch;
-  const all = {
-    [PRELOAD]: LIBRARY,
-    ...environment,
-    TZ: environment.TZ ?? 'UTC',
-    PATH: padded(environment.PATH ?? process.env.PATH),
-  };
-  const variables = Object.entries(all)
+const assignments = (variables: Readonly<Record<string, string | undefined>>): string[] =>
+  Object.entries(variables)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${value}`)
     .sort();
-  const words = [[cwd], command, variables, unlisted].flatMap((list) => [list.length, ...list]);
+
+export function startOrder(launch: Launch, seed = 0): Order {
+  const { command, environment = {}, cwd = HOME, unlisted = [], keptVariables = {} } = launch;
+  const variables = {
+    [PRELOAD]: LIBRARY,
+    ...environment,
+    ...keptVariables,
+    TZ: environment.TZ ?? 'UTC',
+    PATH: padded(environment.PATH ?? process.env.PATH),
+  };
+  const lists = [[cwd], command, assignments(variables), unlisted, assignments(keptVariables)];
+  const words = lists.flatMap((list) => [list.length, ...list]);
   return { kind: 'start', value: seed, bytes: Buffer.from(`${words.join('\0')}\0`) };
 }
 

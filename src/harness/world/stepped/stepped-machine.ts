@@ -43,8 +43,8 @@ export interface SteppedMachineOptions {
   /** What a user can do if the program cannot be simulated. */
   readonly advice: string;
   readonly reader?: () => ReadChunk;
-  /** Returns a file of DERIVED_FOLDER, by its path in there and that of the program that wants it. */
-  derive?(path: string, program: string): Uint8Array | undefined;
+  /** Returns a file of DERIVED_FOLDER, by its path in there and that of the program that wants it. A text ends the run. */
+  derive?(path: string, program: string): Uint8Array | string | undefined;
   print(line: string): void;
   /** Called unless the harness has killed the program. `wasAsked`: it has got the signal to stop. */
   onExit(ending: Ending, wasAsked: boolean): void;
@@ -277,7 +277,8 @@ export class SteppedMachine {
   #provide(paths: Buffer): void {
     const [path = '', program = ''] = `${paths}`.split('\0');
     const bytes = this.#options.derive?.(path, program);
-    if (bytes !== undefined) {
+    if (typeof bytes === 'string') this.#refuse(bytes);
+    else if (bytes !== undefined) {
       const file = join(this.folder, DERIVED_FOLDER, normalize(path));
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, bytes);

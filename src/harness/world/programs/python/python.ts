@@ -1,9 +1,10 @@
 /** What a stepped machine gets in case that its program is Python. Other programs ignore it. */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { chmodSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { projectRoot } from '../../../../build/installation.ts';
 import type { SourceLines } from '../../../interfaces/result.ts';
-import { DERIVED_FOLDER, HOME, OWN_FOLDER } from '../../stepped/launch.ts';
+import { DERIVED_FOLDER, HOME, OWN_FOLDER, STAND_INS_FOLDER } from '../../stepped/launch.ts';
 import { writeTexts } from '../../stepped/machine-files.ts';
 import type { SteppedMachine } from '../../stepped/stepped-machine.ts';
 
@@ -13,18 +14,33 @@ const MODULES = ['sitecustomize.py', 'umpire_break_at.py'];
 
 export const PYTHON_CACHE = '__pycache__';
 
-/** `path` is the user's PYTHONPATH. */
-export function pythonVariables(path: string | undefined): Record<string, string> {
-  return {
-    PYTHONPATH: [`${HOME}/${FOLDER}`, ...(path ? [path] : [])].join(':'),
-    PYTHONPYCACHEPREFIX: `${HOME}/${DERIVED_FOLDER}`,
-    PYTHONDONTWRITEBYTECODE: '1',
-    // Threads are interrupted at calls of `malloc`. With its own allocator, Python would hardly make any.
-    PYTHONMALLOC: 'malloc',
-  };
+/** Python looks into its usual cache only if it has not got the variables below. Its threads would then hardly be interrupted. */
+export const IGNORES_VARIABLES =
+  'runs Python with -E or -I, which ignores environment variables that Umpire has to set';
+
+export const PYTHON_VARIABLES = {
+  PYTHONPYCACHEPREFIX: `${HOME}/${DERIVED_FOLDER}`,
+  PYTHONDONTWRITEBYTECODE: '1',
+  // Threads are interrupted at calls of `malloc`. With its own allocator, Python would hardly make any.
+  PYTHONMALLOC: 'malloc',
+};
+
+/** Puts the folder of sitecustomize.py in front of the user's PYTHONPATH. */
+export const pythonPathBefore = (path: string | undefined): string =>
+  [`${HOME}/${FOLDER}`, ...(path ? [path] : [])].join(':');
+
+let libraryList: string | undefined;
+
+/** `ctypes.util.find_library` runs `/sbin/ldconfig -p`, which is linked statically. Any other use of it is refused. */
+function installLibraryList(folder: string): void {
+  libraryList ??= spawnSync('/sbin/ldconfig', ['-p'], { encoding: 'utf8', env: {} }).stdout ?? '';
+  const script = '#!/bin/sh\n[ "$*" != -p ] || exec cat "$0.txt"\nexec /usr/sbin/ldconfig "$@"\n';
+  writeTexts(folder, { 'sbin/ldconfig': script, 'sbin/ldconfig.txt': libraryList });
+  chmodSync(join(folder, 'sbin/ldconfig'), 0o700);
 }
 
 export function installPythonModules({ folder }: SteppedMachine): void {
+  installLibraryList(join(folder, STAND_INS_FOLDER));
   const texts = MODULES.map((name) => [name, readFileSync(join(SOURCE_FOLDER, name), 'utf8')]);
   writeTexts(join(folder, FOLDER), Object.fromEntries(texts));
 }

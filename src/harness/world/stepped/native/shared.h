@@ -198,6 +198,8 @@ struct __attribute__((aligned(1 << 16))) shared {
   char hostname[65];
   /* Directory listings leave out these names and absolute paths. Each ends with a zero byte, and an empty one ends the list. */
   char unlisted[8192];
+  /* In the same form: variables as NAME=VALUE, which a program gets even if its parent leaves them out. */
+  char keptVariables[8192];
   /* No thread is interrupted, because the harness is the only client, or because a debugger is in use. */
   bool isUndisturbed;
   /* The running thread waits for the user, so no time limit applies. */

@@ -61,8 +61,14 @@ static void checkProgram(const char *path, int depth) {
   checkProgram(interpreter, depth + 1);
 }
 
+static bool hasVariable(char *const *variables, int count, const char *assignment) {
+  size_t size = strcspn(assignment, "=") + 1;
+  while (count > 0 && strncmp(variables[count - 1], assignment, size)) count--;
+  return count > 0;
+}
+
 static char *const *withLibrary(char *const *environment) {
-  static char *variables[MOST_VARIABLES + 2];
+  static char *variables[2 * MOST_VARIABLES];
   static char preload[PATH_MAX];
   const char *others = "";
   int count = 0;
@@ -71,6 +77,9 @@ static char *const *withLibrary(char *const *environment) {
     if (strncmp(*environment, PRELOAD, strlen(PRELOAD))) variables[count++] = *environment;
     else others = *environment + strlen(PRELOAD);
   }
+  for (char *one = shared->keptVariables; *one; one += strlen(one) + 1) {
+    if (!hasVariable(variables, count, one)) variables[count++] = one;
+  }
   if (!strncmp(others, LIBRARY, strlen(LIBRARY))) snprintf(preload, sizeof preload, PRELOAD "%s", others);
   else snprintf(preload, sizeof preload, PRELOAD LIBRARY "%s%s", *others ? ":" : "", others);
   variables[count++] = preload;
@@ -78,9 +87,18 @@ static char *const *withLibrary(char *const *environment) {
   return variables;
 }
 
+/* The harness may have written a script that takes the place of a program. */
+static const char *standInFor(const char *path) {
+  static char standIn[PATH_MAX];
+  snprintf(standIn, sizeof standIn, OWN "/stand-ins%s", path);
+  struct stat file;
+  return sys(SYS_newfstatat, AT_FDCWD, standIn, &file, 0) == 0 && S_ISREG(file.st_mode) ? standIn : path;
+}
+
 /* All signals stay blocked until the library of the new program has restored `mask`. */
 long doExecve(const char *path, char *const *arguments, char *const *environment) {
   if (ME->tid != ME->pid) refuse("calls execve in another thread than its main thread");
+  path = standInFor(path);
   checkProgram(path, 0);
   ME->mask = PROGRAM_MASK;
   return sys(SYS_execve, path, arguments, withLibrary(environment));

@@ -55,7 +55,7 @@ static void markFolderOf(int folder, const char *path) {
 /* The record has the path of the file, and that of the program. */
 static void askFor(const char *path) {
   static char paths[2 * PATH_MAX];
-  size_t size = snprintf(paths, PATH_MAX, "%s", path + strlen(DERIVED) - 1) + 1;
+  size_t size = snprintf(paths, PATH_MAX, "%s", path) + 1;
   long more = size > PATH_MAX ? -1 : sys(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", paths + size, PATH_MAX);
   if (more < 0) return;
   emit(NEED, 0, 0, paths, size + more);
@@ -74,11 +74,15 @@ long doOpen(int folder, const char *path, int flags, int mode) {
   if (!path) return -EFAULT;
   int output = outputAt(path);
   if (output >= 0) return sys(SYS_fcntl, output, flags & O_CLOEXEC ? F_DUPFD_CLOEXEC : F_DUPFD, 0);
+  if (isBelowUnlisted(path)) {
+    askFor(path);
+    return -ENOENT;
+  }
   path = pathInRun(path);
   bool isNew = flags & O_CREAT && sys(SYS_faccessat, folder, path, F_OK) != 0;
   long fd = sys(SYS_openat, folder, path, flags, mode);
   if (fd == -ENOENT && startsWith(path, DERIVED)) {
-    askFor(path);
+    askFor(path + strlen(DERIVED) - 1);
     fd = sys(SYS_openat, folder, path, flags, mode);
   }
   if (fd == -EROFS) refuseWrite(path);

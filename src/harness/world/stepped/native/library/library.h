@@ -181,6 +181,7 @@ long doStatx(int folder, const char *path, int flags, unsigned wanted, struct st
 long doUtimens(int folder, const char *path, const struct timespec *times, int flags);
 
 /* listing.c */
+bool isBelowUnlisted(const char *path);
 long doGetdents(int fd, char *bytes, size_t room);
 
 /* disk.c */

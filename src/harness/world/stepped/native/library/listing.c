@@ -28,6 +28,15 @@ static bool isUnlisted(int folder, const char *name) {
   return false;
 }
 
+/* The files in a folder with such a name do not exist in a run. */
+bool isBelowUnlisted(const char *path) {
+  for (const char *one = shared->unlisted; *one; one += strlen(one) + 1) {
+    const char *found = one[0] == '/' ? NULL : strstr(path, one);
+    if (found && found > path && found[-1] == '/' && found[strlen(one)] == '/') return true;
+  }
+  return false;
+}
+
 /* This is Shell's sort. `qsort` may allocate memory. */
 static void sortEntries(long count) {
   for (long gap = count / 2; gap > 0; gap = gap == 2 ? 1 : gap * 5 / 11) {

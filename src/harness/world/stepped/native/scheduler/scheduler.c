@@ -216,14 +216,18 @@ static char **takeList(char **at) {
   return list;
 }
 
-/* `bytes` has four lists: the working directory, the command, the environment, and the entries that listings leave out. */
+static void copyList(char *to, char **list) {
+  for (; *list; list++) to = stpcpy(to, *list) + 1;
+  *to = 0;
+}
+
+/* `bytes` has five lists: the working directory, the command, the environment, `unlisted` and `keptVariables`. */
 static _Noreturn void execute(char *bytes, int pipeFd) {
   char *folder = *takeList(&bytes);
   char **command = takeList(&bytes);
   environ = takeList(&bytes);
-  char *end = memory.unlisted;
-  for (char **one = takeList(&bytes); *one; one++) end = stpcpy(end, *one) + 1;
-  *end = 0;
+  copyList(memory.unlisted, takeList(&bytes));
+  copyList(memory.keptVariables, takeList(&bytes));
   dup2(pipeFd > 0 ? pipeFd : silentInput[0], 0);
   dup2(pipeFd > 0 ? pipeFd : LOG_FD, 1);
   dup2(LOG_FD, 2);
