@@ -53,7 +53,7 @@ def with_rq():
 def supervise():
     """Both manuals ask for a process manager that starts a worker again when it ends."""
     while True:
-        subprocess.run([sys.executable, '-BEsu', __file__, 'worker'])
+        subprocess.run([sys.executable, '-Bsu', __file__, 'worker'])
         time.sleep(1)
 
 

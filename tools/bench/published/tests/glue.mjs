@@ -13,10 +13,13 @@ const pathOf = (file) => fileURLToPath(new URL(`../programs/${file}`, import.met
 /** The command that runs a file of `programs`. */
 export const commandOf = (name) => [process.execPath, pathOf(`${name}.mjs`)];
 
-/** The same for a Python program. The flags keep out the user's own packages, caches of bytecode and buffers of output. */
+/**
+ * The same for a Python program. The flags keep out the user's own packages, caches of bytecode and buffers of output. `-E` would also
+ * keep out the variables with which a simulation supplies bytecode and preempts threads.
+ */
 const pythonCommandOf = (name) => [
   fileURLToPath(new URL(`${alias}/bin/python`, folder)),
-  '-BEsu',
+  '-Bsu',
   pathOf(`${name}.py`),
 ];
 
@@ -30,6 +33,7 @@ export const systemOf = (name, db, more) =>
       command: (isPython ? pythonCommandOf : commandOf)(name),
       environment: {
         ...environment,
+        PYTHONPATH: '',
         SERVICE_URL: db ? used.db.url : '',
         REDIS_URL: more?.uses?.redis ? used.redis.url : '',
         NODE_ID: `${id}`,
