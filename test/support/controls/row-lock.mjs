@@ -1,10 +1,14 @@
-// A module that counts under a row lock, and waits inside of its transaction.
-import { appendFileSync } from 'node:fs';
+// A module that counts under a row lock. In its first process, the second call keeps that lock.
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import pg from 'pg';
 
 let pool;
+let callsUntilStop = Infinity;
+
 export function start({ db }) {
   pool = new pg.Pool({ connectionString: db.url }).on('error', () => {}).on('connect', (client) => client.on('error', () => {}));
+  if (!existsSync('data/started')) callsUntilStop = 2;
+  writeFileSync('data/started', '', { flush: true });
 }
 
 export async function generate() {
@@ -14,10 +18,11 @@ export async function generate() {
   try {
     await client.query('BEGIN');
     const { rows } = await client.query('UPDATE ids SET n = n + 1 RETURNING n');
-    await new Promise((later) => setTimeout(later, 500));
+    // If each call held the lock for a while, the power loss could come between two of them.
+    if (--callsUntilStop === 0) await new Promise(() => {});
     await client.query('COMMIT');
     return rows[0].n;
   } finally {
-    client.release(true);
+    client.release();
   }
 }

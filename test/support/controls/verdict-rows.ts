@@ -255,7 +255,7 @@ export const commandRows = [
       module: 'row-lock.mjs',
       settings,
       members: { progressMs: 15_000 },
-      script: [{ fault: 'power-loss', target: 1, afterMs: 1000, forMs: 500 }],
+      script: [{ fault: 'power-loss', target: 1, afterMs: 3000, forMs: 500 }],
       argv: ['--concurrency', '1'],
       timeLimitMs: 20_000,
       expected: index === 0 ? STUCK : PASS,
