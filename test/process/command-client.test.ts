@@ -2,11 +2,13 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ClientProcess } from '../../src/harness/define/command-client.ts';
 import { defineSystem, Refused } from '../../src/harness/define/define-system.ts';
 import { endingOf } from '../../src/harness/history/outcome.ts';
+import { startClientProgram } from '../../src/harness/world/real/client-program.ts';
 import { example, newFolder } from '../support/stacks/run.ts';
 
 const system = defineSystem({ compose: 'a.yaml', nodes: ['a'], client: { command: ['a'] } });
@@ -14,9 +16,9 @@ const { errorOf } = system.client;
 
 async function open(command: string[], request = {}) {
   const watchdog = { add: vi.fn(), remove: vi.fn() };
+  const place = { folder: example('compose'), watchdog, assertions: { path: devNull, end() {} } };
   const site = {
-    folder: example('compose'),
-    watchdog: () => watchdog,
+    start: (program, events) => startClientProgram(program, events, place),
     print: vi.fn(),
     problem: vi.fn(),
   };

@@ -269,18 +269,15 @@ test.each([
     /ended with exit code 1\n.*unrecognized configuration parameter "misspelt"/,
   ],
   [
-    postgres({ schema: "COPY (SELECT 1) TO PROGRAM 'true'" }),
-    /the service s1 starts a shell command, so it cannot be simulated/,
+    postgres({ schema: "COPY (SELECT 1) TO PROGRAM 'cat >/usr/rows'" }),
+    /the service s1 writes to \/usr\/rows, a real file outside .* so it cannot be simulated/,
   ],
   [
-    redis({ settings: { replicaof: '127.0.0.1 1' } }),
-    /the service s1 opens a connection itself, so it cannot be simulated/,
+    redis({ settings: { replicaof: '127.100.9.9 1' } }),
+    /the service s1 connects to port 1 of 127.100.9.9, an address outside of the simulation/,
   ],
   [redis({ image: 'redis:7' }), /an `image` cannot be simulated/],
-  [
-    service({ program: () => ({ command: ['bank'] }) }),
-    /`bank` cannot be simulated. A simulation runs only `node .* Use --world process/,
-  ],
+  [service({ program: () => ({ command: ['bank'] }) }), /exit code 127.*bank.*No such file/s],
 ])('a server that cannot run is named as the cause: %#', async (used, sentence) => {
   await expect(simulate({}, (sim) => sim.use(used))).rejects.toThrow(sentence);
 });

@@ -224,7 +224,7 @@ test('in CI the log of PostgreSQL has no rows, and the run is the same', async (
     file,
     `import { defineSystem, defineWorkload } from 'umpire/harness';
     import { postgres } from 'umpire/services';
-    const db = postgres({ schema: "CREATE TABLE ids (n INT CHECK (n < 3), name TEXT); INSERT INTO ids VALUES (0, 'private')" });
+    const db = postgres({ schema: "CREATE TABLE ids (n INT CHECK (n < 2), name TEXT); INSERT INTO ids VALUES (0, 'private')" });
     const system = defineSystem({ module: ${JSON.stringify(module)}, uses: { db } });
     export const workload = defineWorkload(system, { name: 'ids', draw: () => ({ f: 'generate' }), check() {} });`,
   );

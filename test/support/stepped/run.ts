@@ -1,5 +1,6 @@
 /** Runs one command on a stepped machine, without a workload. */
 import { Computer } from '../../../src/harness/world/programs/computer.ts';
+import type { ProgramExit } from '../../../src/harness/world/programs/guest.ts';
 import { hostFor } from '../../../src/harness/world/programs/program-host.ts';
 import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
 import { Site } from '../../../src/harness/world/programs/site.ts';
@@ -11,7 +12,7 @@ export function runStepped(program, { seed = '1', onLine = (_line, _controls) =>
   const knobs = { networkLatencyMs: [1, 2], splitPerMille: 0 };
   const site = new Site({ seed, knobs, patch() {} });
   const lines = [];
-  let exit;
+  let exit: ProgramExit | undefined;
   const computer = new Computer(site, {
     name: 'node 1',
     hostname: 'n1',

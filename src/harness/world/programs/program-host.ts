@@ -11,7 +11,7 @@ import type { ProgramExit } from './guest.ts';
 import { runMain } from './loader.ts';
 import { type PdbRequest, PdbStop } from './python/python.ts';
 import type { Site } from './site.ts';
-import { machineFor, steppedLaunchOf } from './stepped-program.ts';
+import { machineFor, notSimulated, steppedLaunchOf } from './stepped-program.ts';
 import { ask } from './test-process.ts';
 
 /** How far the clocks of a program are from the true time. */
@@ -77,7 +77,8 @@ class SteppedHost implements ProgramHost {
   #mayCrash = false;
 
   constructor(site: Site, computer: Computer, first: NodeProgram) {
-    const { name, print, onExit } = computer.options;
+    const { name, print, onExit, disk } = computer.options;
+    if (disk === 'strict') throw notSimulated(first, "its system must not have `disk: 'strict'`");
     this.#site = site;
     this.#computer = computer;
     this.#stepped = machineFor(site, first, {

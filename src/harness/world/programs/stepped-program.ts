@@ -30,7 +30,7 @@ function resultsFolder(): string[] {
 export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeProgram): Launch {
   const given = withInherited({
     HOME,
-    TMPDIR: '/tmp',
+    TMPDIR: HOME,
     NODE_COMPILE_CACHE: undefined,
     ...environment,
   });
@@ -75,7 +75,14 @@ export function machineFor(
   };
   const visible = visiblePaths(steppedLaunchOf(first));
   try {
-    const machine = new SteppedMachine({ ...options, site, visible, advice: ADVICE, derive });
+    const machine = new SteppedMachine({
+      ...options,
+      site,
+      visible,
+      advice: ADVICE,
+      losesNames: true,
+      derive,
+    });
     installPythonModules(machine);
     return machine;
   } catch (error) {

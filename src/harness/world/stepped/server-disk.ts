@@ -1,9 +1,10 @@
-/** Lets the real files of a stopped server lose their power. The undo logs of native/disk.c say which of their bytes are not flushed. */
+/** Lets the real files of a stopped machine lose their power. The undo logs of native/library/disk.c say which of their bytes are not flushed. */
 import { lstatSync, readdirSync, readFileSync, rmSync, type Stats, writeFileSync } from 'node:fs';
 import type { Prng } from '../../../base/prng.ts';
 import { Crash, drawFates, USUAL_CHANCES } from '../disk/crash-model.ts';
 import { FileData } from '../disk/file-data.ts';
 import { OWN_FOLDER } from './launch.ts';
+import { flushNames, loseNames } from './name-undo.ts';
 
 const ENTRY_BYTES = 16;
 
@@ -21,21 +22,26 @@ export function* filesBelow(root: string, folder: string): Generator<readonly [s
 export class ServerDisk {
   readonly #root: string;
   readonly #undo: string;
+  readonly #losesNames: boolean;
   /** By inode, for files that have not been flushed since `flushAll`. */
   #flushedBytes = new Map<number, number>();
 
-  constructor(root: string) {
+  /** With `losesNames`, a power loss can also undo the last creations, renames and removals. */
+  constructor(root: string, losesNames: boolean) {
+    this.#losesNames = losesNames;
+    if (losesNames) flushNames(root);
     this.#root = root;
     this.#undo = `${root}/${OWN_FOLDER}/undo`;
   }
 
   flushAll(): void {
+    if (this.#losesNames) flushNames(this.#root);
     const files = Array.from(
       filesBelow(this.#root, '.'),
       ([, { ino, size }]) => [ino, size] as const,
     );
     this.#flushedBytes = new Map(files);
-    for (const name of readdirSync(`${this.#undo}`)) rmSync(`${this.#undo}/${name}`);
+    for (const name of readdirSync(this.#undo)) rmSync(`${this.#undo}/${name}`);
   }
 
   /** For a file that the harness has written. */
@@ -45,10 +51,11 @@ export class ServerDisk {
     rmSync(`${this.#undo}/${ino}`, { force: true });
   }
 
-  /** All names survive, which is one outcome of the crash model. Afterwards everything is durable. */
+  /** Afterwards everything is durable. */
   losePower(prng: Prng): void {
     const crash = new Crash(drawFates(prng, USUAL_CHANCES), 'ordered');
-    const logged = new Set(readdirSync(`${this.#undo}`));
+    if (this.#losesNames) loseNames(this.#root, crash);
+    const logged = new Set(readdirSync(this.#undo));
     for (const [name, stats] of filesBelow(this.#root, '.')) {
       const log = logged.has(`${stats.ino}`)
         ? readFileSync(`${this.#undo}/${stats.ino}`)

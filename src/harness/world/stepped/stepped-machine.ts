@@ -42,6 +42,8 @@ export interface SteppedMachineOptions {
   readonly visible: readonly string[];
   /** What a user can do if the program cannot be simulated. */
   readonly advice: string;
+  /** See `ServerDisk`. A database's start script changes names without the library, so its journal would be wrong. */
+  readonly losesNames?: boolean;
   readonly reader?: () => ReadChunk;
   /** Returns a file of DERIVED_FOLDER, by its path in there and that of the program that wants it. A text ends the run. */
   derive?(path: string, program: string): Uint8Array | string | undefined;
@@ -93,7 +95,7 @@ export class SteppedMachine {
     });
     site.cleanups.add(this.close);
     this.folder = this.#stepper.folder;
-    this.disk = new ServerDisk(this.folder);
+    this.disk = new ServerDisk(this.folder, options.losesNames === true);
     this.sockets = new MachineSockets({
       network: site.network,
       machine,

@@ -4,7 +4,14 @@
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  type Stats,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { keptFile } from '../../../support/kept-files.ts';
 import { HOME } from '../../stepped/launch.ts';
@@ -25,6 +32,7 @@ for path in sys.argv[2:]:
     sys.stdout.buffer.write(len(data).to_bytes(4, 'little') + data)
 `;
 const BYTECODE = /^(.*)\.[^./]+?-\d+t?(?:\.opt-(\d))?\.pyc$/;
+const BATCH_BYTES = 300_000;
 const MOST_BYTES = 1 << 30;
 /** The sources of a folder are not looked at again for so long. */
 const FRESH_MS = 2000;
@@ -35,61 +43,85 @@ export interface Module {
   readonly bytecode: Uint8Array;
 }
 
-interface Folder {
-  readonly stamp: string;
-  readonly modules: ReadonlyMap<string, Module>;
-  checkedMs: number;
+/** Modules of one folder that one process compiles, because its start takes longer than most modules do. */
+interface Batch {
+  readonly sources: string[];
+  /** The sizes and times of the interpreter and the sources. */
+  stamp: string;
 }
 
-const folders = new Map<string, Folder>();
+/** By the interpreter and the folder. */
+const folders = new Map<string, { readonly batches: Batch[]; readonly listedMs: number }>();
+/** By the level of optimization and the stamp of a batch. */
+const compiled = new Map<string, ReadonlyMap<string, Module>>();
 
-function stampOf(path: string): string {
-  const { size, mtimeMs, ctimeMs } = statSync(path, { throwIfNoEntry: false }) ?? {};
-  return `${path} ${size} ${mtimeMs} ${ctimeMs}`;
+const stampOf = (path: string, { size, mtimeMs, ctimeMs }: Stats): string =>
+  `${path} ${size} ${mtimeMs} ${ctimeMs}\n`;
+
+function listBatches(python: string, folder: string): Batch[] {
+  const batches: Batch[] = [];
+  let batchBytes = Infinity;
+  for (const name of readdirSync(folder).sort()) {
+    const source = join(folder, name);
+    const stats = name.endsWith('.py') ? statSync(source, { throwIfNoEntry: false }) : undefined;
+    if (stats?.isFile() !== true) continue;
+    if (batchBytes > BATCH_BYTES) {
+      batches.push({ sources: [], stamp: stampOf(python, statSync(python)) });
+      batchBytes = 0;
+    }
+    const batch = batches.at(-1) as Batch;
+    batch.sources.push(source);
+    batch.stamp += stampOf(source, stats);
+    batchBytes += stats.size;
+  }
+  return batches;
 }
 
-/** One process compiles a whole folder, because its start takes longer than most modules do. */
-function compileAll(python: string, level: string, sources: string[], stamp: string): Folder {
+function batchOf(python: string, source: string): Batch | undefined {
+  const folder = dirname(source);
+  const key = `${python} ${folder}`;
+  let known = folders.get(key);
+  if (known === undefined || performance.now() > known.listedMs + FRESH_MS) {
+    const batches = existsSync(folder) ? listBatches(python, folder) : [];
+    known = { batches, listedMs: performance.now() };
+    folders.set(key, known);
+  }
+  return known.batches.find(({ sources }) => sources.includes(source));
+}
+
+function compile(python: string, level: string, { sources, stamp }: Batch): Map<string, Module> {
   const path = keptFile('bytecode', [COMPILE, level, stamp], (draft) => {
     const words = ['-I', '-S', '-W', 'ignore', '-c', COMPILE, level, ...sources];
     const env = { LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH };
-    const { status, stdout } = spawnSync(python, words, { env, maxBuffer: MOST_BYTES });
-    // A program that only embeds Python cannot compile. It then does so in each run.
-    writeFileSync(draft, status === 0 ? stdout : '');
+    const { status, stdout, stderr } = spawnSync(python, words, { env, maxBuffer: MOST_BYTES });
+    if (status !== 0) throw new Error(`${python} could not compile ${sources[0]}: ${stderr}`);
+    writeFileSync(draft, stdout);
   });
   const packed = readFileSync(path);
   const modules = new Map<string, Module>();
-  for (let at = 0, index = 0; at < packed.length; index++) {
-    const source = sources[index] as string;
-    const end = at + 4 + packed.readUInt32LE(at);
-    const bytecode = packed.subarray(at + 4, end);
-    if (bytecode.length > 0) {
-      const digest = createHash('sha256').update(readFileSync(source)).digest('hex');
-      modules.set(source, { source, digest, bytecode });
-    }
-    at = end;
+  let at = 0;
+  for (const source of sources) {
+    const bytecode = packed.subarray(at + 4, at + 4 + packed.readUInt32LE(at));
+    at += 4 + bytecode.length;
+    if (bytecode.length === 0) continue;
+    const digest = createHash('sha256').update(readFileSync(source)).digest('hex');
+    modules.set(source, { source, digest, bytecode });
   }
-  return { stamp, modules, checkedMs: performance.now() };
+  return modules;
 }
 
-/** `path` is where Python looks for the bytecode of a module, below its cache. `python` is the file of the interpreter. */
+/**
+ * `path` is where Python looks for the bytecode of a module, below its cache. `python` is the file of the interpreter. Without a result,
+ * the module is compiled in each run. That is so for the machine's own files, and for a program that only embeds Python.
+ */
 export function moduleAt(path: string, python: string): Module | undefined {
   const [, stem, level = '0'] = BYTECODE.exec(path) ?? [];
-  // The machine's own files are compiled in the run.
   if (stem === undefined || stem.startsWith(`${HOME}/`) || !/\/python[^/]*$/.test(python))
     return undefined;
   const source = `${stem}.py`;
-  const folder = dirname(source);
-  const key = `${python} ${level} ${folder}`;
-  let known = folders.get(key);
-  if (known === undefined || performance.now() > known.checkedMs + FRESH_MS) {
-    if (statSync(source, { throwIfNoEntry: false }) === undefined) return undefined;
-    const names = readdirSync(folder).filter((name) => name.endsWith('.py'));
-    const sources = names.sort().map((name) => join(folder, name));
-    const stamp = [python, ...sources].map(stampOf).join('\n');
-    if (known?.stamp !== stamp) known = compileAll(python, level, sources, stamp);
-    known.checkedMs = performance.now();
-    folders.set(key, known);
-  }
-  return known.modules.get(source);
+  const batch = batchOf(python, source);
+  if (batch === undefined) return undefined;
+  const key = `${level} ${batch.stamp}`;
+  if (!compiled.has(key)) compiled.set(key, compile(python, level, batch));
+  return compiled.get(key)?.get(source);
 }

@@ -207,6 +207,8 @@ struct __attribute__((aligned(1 << 16))) shared {
   /* The machine halts after so many further changes of its disk. With 0 they are not counted. */
   int changesLeft;
   bool isHalted;
+  /* The count of entries in the journal of names. It may be too high after the harness has emptied the journal. */
+  int nameChanges;
   /* The first process has installed the seccomp filter, which all others inherit. */
   bool hasFilter;
   /* The slot of the thread that has the turn. */

@@ -49,11 +49,13 @@ long doFsync(int fd) {
   if (sys(SYS_fstat, fd, &file) != 0) return -EBADF;
   if (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode)) return -EINVAL;
   int log = isOnDisk(&file) ? openUndo(&file) : -1;
+  if (log < 0 && file.st_dev == shared->disk) flushNames();
   if (log < 0) return 0;
   bool hasChanges = sys(SYS_lseek, log, 0, SEEK_END) > (long)sizeof(struct undo);
   /* The descriptor must not stay open while other threads run, because it would change the numbers that they get. */
   sys(SYS_close, log);
   if (hasChanges) sleepFor(randomMagnitude(125, 5));
+  flushNames();
   log = openUndo(&file);
   resetUndo(log, fd);
   sys(SYS_close, log);
@@ -61,7 +63,7 @@ long doFsync(int fd) {
   return 0;
 }
 
-/* A new size is durable at once, like a new name. So a power loss after a rewrite without a flush can leave the file empty. */
+/* A new size is durable at once. So a power loss after a rewrite without a flush can leave the file empty. */
 void noteResized(int fd) {
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || !isOnDisk(&file)) return;

@@ -45,6 +45,10 @@ long doStat(int folder, const char *path, struct stat *file, int flags) {
   if (result != 0) return result;
   file->st_ctim = unmarked(file->st_atim.tv_sec, file->st_atim.tv_nsec);
   file->st_atim = file->st_mtim = unmarked(file->st_mtim.tv_sec, file->st_mtim.tv_nsec);
+  if (isRemoved(file)) {
+    file->st_nlink = 0;
+    file->st_mode &= ~S_ISVTX;
+  }
   if (file->st_dev == shared->disk) file->st_dev = DISK_NUMBER;
   return 0;
 }
@@ -58,6 +62,8 @@ long doStatx(int folder, const char *path, int flags, unsigned wanted, struct st
   long result = sys(SYS_statx, folder, pathInRun(path), flags, wanted, file);
   if (result == 0) result = doStat(folder, path ? path : "", &plain, flags & (AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW));
   if (result != 0) return result;
+  file->stx_nlink = plain.st_nlink;
+  file->stx_mode = plain.st_mode;
   file->stx_mask &= ~STATX_BTIME;
   file->stx_atime = file->stx_mtime = file->stx_btime = stampOf(plain.st_mtim);
   file->stx_ctime = stampOf(plain.st_ctim);

@@ -38,6 +38,14 @@ const char *pathInRun(const char *path) {
   return replaced;
 }
 
+bool isSameFile(int folder, const char *path, int otherFolder, const char *otherPath) {
+  struct stat one;
+  struct stat other;
+  if (sys(SYS_newfstatat, folder, path, &one, AT_SYMLINK_NOFOLLOW) != 0) return false;
+  if (sys(SYS_newfstatat, otherFolder, otherPath, &other, AT_SYMLINK_NOFOLLOW) != 0) return false;
+  return one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+}
+
 void refuseWrite(const char *path) {
   static char folder[PATH_MAX];
   if (!path || path[0] == '/' || sys(SYS_getcwd, folder, sizeof folder) < 0) folder[0] = 0;
@@ -80,7 +88,9 @@ long doOpen(int folder, const char *path, int flags, int mode) {
   }
   path = pathInRun(path);
   bool isNew = flags & O_CREAT && sys(SYS_faccessat, folder, path, F_OK) != 0;
+  if (isNew) beginNameChange(folder, path);
   long fd = sys(SYS_openat, folder, path, flags, mode);
+  if (isNew) endNameChange(fd >= 0, 0, NULL);
   if (fd == -ENOENT && startsWith(path, DERIVED)) {
     askFor(path + strlen(DERIVED) - 1);
     fd = sys(SYS_openat, folder, path, flags, mode);
@@ -92,9 +102,12 @@ long doOpen(int folder, const char *path, int flags, int mode) {
   return fd;
 }
 
-/* A call that creates or removes the name `path`. */
+/* A call that creates, replaces or removes the name `path`. */
 long changeName(long number, union word *words, int folder, const char *path) {
+  bool isRename = number == SYS_renameat2;
+  beginNameChange(folder, path);
   long result = callAt(GATE, number, &words->number);
+  endNameChange(result == 0, words[0].number, isRename ? words[1].pointer : NULL);
   /* A read-only mount refuses before it looks whether the name exists. */
   bool isRemoval = number == SYS_unlinkat;
   if (result == -EROFS && isRemoval && sys(SYS_newfstatat, folder, path, &(struct stat){ 0 }, AT_SYMLINK_NOFOLLOW) != 0) return -ENOENT;
@@ -107,6 +120,8 @@ long changeName(long number, union word *words, int folder, const char *path) {
 }
 
 long doRename(int fromFolder, const char *from, int toFolder, const char *to, int flags) {
+  if (flags & ~RENAME_NOREPLACE) return -EINVAL;
+  if (isSameFile(fromFolder, from, toFolder, to)) return flags ? -EEXIST : 0;
   union word words[6] = { { fromFolder }, { (long)from }, { toFolder }, { (long)to }, { flags } };
   long result = changeName(SYS_renameat2, words, toFolder, to);
   if (result == 0) markFolderOf(fromFolder, from);

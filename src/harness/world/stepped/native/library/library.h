@@ -167,6 +167,7 @@ long doGetsockopt(int fd, int level, int name, void *value, socklen_t *size);
 
 /* files.c */
 const char *pathInRun(const char *path);
+bool isSameFile(int folder, const char *path, int otherFolder, const char *otherPath);
 _Noreturn void refuseWrite(const char *path);
 long doOpen(int folder, const char *path, int flags, int mode);
 long changeName(long number, union word *words, int folder, const char *path);
@@ -191,6 +192,12 @@ void noteResized(int fd);
 long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int count, off_t offset);
 long doFsync(int fd);
 long resize(long number, union word *words);
+
+/* name-journal.c */
+void flushNames(void);
+bool isRemoved(const struct stat *file);
+void beginNameChange(int folder, const char *path);
+void endNameChange(bool hasChanged, int fromFolder, const char *from);
 
 /* machine.c */
 long doGetrandom(void *bytes, size_t size);

@@ -12,18 +12,11 @@ static struct cursor {
   char name[NAME_MAX + 1];
 } cursors[MOST_FILES];
 
-static bool isSameFile(int folder, const char *name, const char *path) {
-  struct stat one;
-  struct stat other;
-  if (sys(SYS_newfstatat, folder, name, &one, 0) != 0 || sys(SYS_newfstatat, AT_FDCWD, path, &other, 0) != 0) return false;
-  return one.st_dev == other.st_dev && one.st_ino == other.st_ino;
-}
-
 static bool isUnlisted(int folder, const char *name) {
-  if (!strcmp(name, ".umpire")) return isSameFile(folder, name, OWN);
+  if (!strcmp(name, ".umpire")) return isSameFile(folder, name, AT_FDCWD, OWN);
   for (const char *one = shared->unlisted; *one; one += strlen(one) + 1) {
     const char *slash = strrchr(one, '/');
-    if (slash ? !strcmp(name, slash + 1) && isSameFile(folder, name, one) : !strcmp(name, one)) return true;
+    if (slash ? !strcmp(name, slash + 1) && isSameFile(folder, name, AT_FDCWD, one) : !strcmp(name, one)) return true;
   }
   return false;
 }

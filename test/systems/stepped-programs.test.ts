@@ -1,0 +1,208 @@
+/** Programs other than Node.js in the simulation: each call is right, or is refused by name. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { newFolder } from '../support/stacks/run.ts';
+import { PYTHON, runPython, runStepped } from '../support/stepped/run.ts';
+
+const CALLS = join(import.meta.dirname, '../support/stepped/calls.py');
+const seeds = (count: number) => Array.from({ length: count }, (_, index) => `${index}`);
+
+function compiled(source: string, ...flags: string[]) {
+  const program = join(newFolder(), 'program');
+  execFileSync('cc', ['-xc', '-', '-pthread', ...flags, '-o', program], { input: source });
+  return program;
+}
+
+test('sockets, children, signals and files give what a real kernel gives', async () => {
+  const real = execFileSync(PYTHON, ['-B', CALLS], { cwd: newFolder(), encoding: 'utf8' });
+  const { lines, exit, failure } = await runStepped({ command: [PYTHON, CALLS] });
+  expect([failure, exit?.code, lines]).toEqual([undefined, 0, real.trimEnd().split('\n')]);
+  expect(lines.at(-1)).toBe('cases 28');
+});
+
+test('a seed decides all values, whatever is in the caches of Python', async () => {
+  const cwd = newFolder();
+  const source = `import glob, os, random, ssl, tempfile, threading, time, uuid
+print(hash('x'), id(object()), random.random(), uuid.uuid4(), ssl.RAND_bytes(4), tempfile.mkdtemp(), time.time(), time.monotonic())
+print(os.getpid(), threading.get_ident(), os.stat(__file__).st_mtime, glob.glob('*'), open('/dev/urandom', 'rb').read(4))`;
+  writeFileSync(join(cwd, 'values.py'), source);
+  const run = async (seed: string) =>
+    (await runStepped({ command: [PYTHON, '-c', 'import values'], cwd }, { seed })).lines;
+  const first = await run('1');
+  execFileSync(PYTHON, ['-m', 'compileall', '-q', cwd]);
+  expect([first.length, await run('1')]).toEqual([2, first]);
+  expect(await run('2')).not.toEqual(first);
+});
+
+test('the C library gets no real time, and more than 335 processes can start', async () => {
+  const program = compiled(`#include <stdio.h>
+    #include <sys/wait.h>
+    #include <time.h>
+    #include <unistd.h>
+    int main(void) {
+      struct timespec now;
+      for (int count = 0; count < 400; count++) {
+        int status;
+        if (fork() == 0) _exit(0);
+        if (wait(&status) < 0 || status != 0) return 1;
+      }
+      timespec_get(&now, TIME_UTC);
+      printf("%ld", now.tv_sec);
+    }`);
+  const { lines, exit } = await runStepped({ command: [program] });
+  expect([exit.code, lines]).toEqual([0, ['1767225600']]);
+});
+
+test('a thread that signals a condition and then waits on it does not wake itself', async () => {
+  const program = compiled(`#include <pthread.h>
+    #include <stdio.h>
+    #include <time.h>
+    int main(void) {
+      pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+      pthread_cond_t condition = PTHREAD_COND_INITIALIZER;
+      time_t start = time(NULL);
+      pthread_mutex_lock(&mutex);
+      pthread_cond_signal(&condition);
+      pthread_cond_timedwait(&condition, &mutex, &(struct timespec){ start + 60, 0 });
+      printf("%ld", time(NULL) - start);
+    }`);
+  expect((await runStepped({ command: [program] })).lines).toEqual(['60']);
+});
+
+test.each([
+  ['is found without a lock', 'contextlib.nullcontext()', true],
+  ['does not happen with a lock', 'threading.Lock()', false],
+])('a lost update between threads that never wait %s', async (_, lock, isLost) => {
+  const source = `import contextlib, os, select, threading
+total, lock = 0, ${lock}
+def add():
+    global total
+    for _ in range(200):
+        with lock:
+            before = total
+            str([before] * 3)
+            total = before + 1
+select.select([os.pipe()[0]], [], [], 0.001)
+threads = [threading.Thread(target=add) for _ in range(8)]
+for thread in threads: thread.start()
+for thread in threads: thread.join()
+print(total)`;
+  const totals = [];
+  for (const seed of seeds(8)) totals.push(...(await runPython(source, { seed })).lines);
+  expect([totals.length, totals.some((total) => total !== '1600')]).toEqual([8, isLost]);
+});
+
+test.each([
+  ['os.mkfifo("pipe")', 'makes the system call mknodat, which Umpire does not know'],
+  ['open("/usr/new-file", "w")', 'writes to /usr/new-file, a real file outside'],
+  ['socket.create_connection(("127.100.9.9", 80))', 'connects to port 80 of 127.100.9.9, an'],
+  ['socket.getaddrinfo("bank.example", 80)', 'looks up bank.example, a host outside'],
+  ['socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 9))', 'sends a UDP datagram'],
+  ['os.system(sys.executable + " -E -c \'import json\'")', 'runs Python with -E or -I'],
+])('%s ends the run, also if the program catches errors', async (statement, sentence) => {
+  const source = `import os, socket, sys\ntry: ${statement}\nexcept BaseException: pass`;
+  const { failure, exit } = await runPython(source);
+  expect([exit, failure]).toEqual([undefined, expect.stringContaining(`node 1 ${sentence}`)]);
+});
+
+test('a socket of the host is refused', async () => {
+  const path = join(newFolder(), 'socket');
+  let connections = 0;
+  const server = createServer(() => connections++).listen(path);
+  onTestFinished(() => void server.close());
+  const source = 'import socket, sys; socket.socket(socket.AF_UNIX).connect(sys.argv[1])';
+  const { failure } = await runStepped({ command: [PYTHON, '-c', source, path] });
+  expect([connections, failure]).toEqual([0, expect.stringContaining('a socket of the host')]);
+});
+
+test('static programs and those in Go are refused at their start, also as children', async () => {
+  const folder = newFolder();
+  writeFileSync(join(folder, 'main.go'), 'package main\nfunc main() {}\n');
+  execFileSync('go', ['build', '-o', 'inGo', 'main.go'], { cwd: folder });
+  const inC = compiled('int main(void) {}', '-static');
+  for (const [command, why] of [
+    [[join(folder, 'inGo')], 'is written in Go'],
+    [['sh', '-c', `${inC}; echo over`], 'is linked statically'],
+  ]) {
+    const { failure, nowUs } = await runStepped({ command });
+    expect(failure).toMatch(new RegExp(`which ${why}, so it cannot be simulated. Use real nodes`));
+    expect(nowUs).toBeLessThan(1000);
+  }
+});
+
+test("a program has its own /tmp, and sees the host's folder that it names", async () => {
+  const folder = newFolder();
+  mkdirSync(join(folder, 'inner'));
+  const script = `echo own >/tmp/umpire-own-file; cat /tmp/umpire-own-file; ls ${folder}`;
+  expect((await runStepped({ command: ['sh', '-c', script] })).lines).toEqual(['own', 'inner']);
+  expect(() => readFileSync('/tmp/umpire-own-file')).toThrow('ENOENT');
+});
+
+test('a wrong clock changes the wall clock and the times of files, and no timeout', async () => {
+  const source = `import os, time
+wall, steady = time.time(), time.monotonic()
+print('ready')
+time.sleep(10)
+open('file', 'w').close()
+print(round(time.time() - wall), round(os.stat('file').st_mtime - wall), round(time.monotonic() - steady))`;
+  const onLine = (_, { host }) => host.setClock(-60_000, 2000);
+  expect((await runPython(source, { onLine })).lines.at(-1)).toBe('-40 -40 10');
+});
+
+const REWRITE = (flush: string) => `import os, time
+if os.path.exists('data/file'):
+    print(open('data/file').read())
+else:
+    for text in ['old', 'new']:
+        with open('data/file', 'w', buffering=1) as file:
+            file.write(text + '\\n')
+            ${flush}
+        if text == 'old':
+            print('ready')
+            time.sleep(0.001)
+            os.fsync(os.open('data', os.O_RDONLY))
+    print('written')
+    time.sleep(60)`;
+
+test.each([
+  ['pass', ['', 'new']],
+  ['os.fsync(file.fileno())', ['new']],
+])('a power loss after a write and `%s` leaves %j', async (flush, expected) => {
+  const onLine = (line, { host, restart }) => line === 'written' && host.losePower(restart);
+  const left = new Set();
+  for (const seed of seeds(8))
+    left.add((await runPython(REWRITE(flush), { seed, onLine })).lines[2]);
+  expect([...left]).toEqual(expect.arrayContaining(expected));
+  expect(left.has('')).toBe(expected.includes(''));
+});
+
+test.each([
+  ['pass', ['new', 'old']],
+  ["os.fsync(os.open('data', os.O_RDONLY))", ['new']],
+])('a power loss after a rename and `%s` leaves %j', async (flush, expected) => {
+  const source = `import os, time
+if os.path.exists('data/file'):
+    print(open('data/file').read())
+else:
+    for name, text in [('data/file', 'old'), ('data/draft', 'new')]:
+        file = os.open(name, os.O_WRONLY | os.O_CREAT)
+        os.write(file, text.encode())
+        os.fsync(file)
+    replaced = os.open('data/file', os.O_RDONLY)
+    os.rename('data/draft', 'data/file')
+    ${flush}
+    print('links', os.fstat(replaced).st_nlink)
+    time.sleep(60)`;
+  const onLine = (line, { host, restart }) => line === 'links 0' && host.losePower(restart);
+  const left = new Set();
+  for (const seed of seeds(8)) left.add((await runPython(source, { seed, onLine })).lines[1]);
+  expect([...left].sort()).toEqual(expected);
+});
+
+test('a kill can fall between two changes of a file', async () => {
+  const onLine = (line, { host, restart }) => line === 'ready' && host.kill(restart, 1);
+  expect((await runPython(REWRITE('pass'), { onLine })).lines).toEqual(['ready', '']);
+});
