@@ -12,7 +12,9 @@ static const char *const OF_HOST[] = {
   "/etc/nsswitch.conf", "/etc/machine-id",
 };
 static const char *const OF_PROCESS[] = { "exe", "cwd", "fd", "maps", "cmdline", "environ" };
-static const char *const STANDARD_OUTPUTS[] = { "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1", "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2" };
+static const char *const STANDARD_OUTPUTS[] = {
+  "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1", "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2",
+};
 
 static bool startsWith(const char *text, const char *start) {
   return !strncmp(text, start, strlen(start));
