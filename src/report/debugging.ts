@@ -7,12 +7,13 @@ import { type Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';
 
 export function sourceLines({ sources = [] }: RunResult): Html[] {
-  return sources.map(({ file, line, first, lines }) => {
+  return sources.map(({ file, line, first, lines, error }) => {
     const rows = lines.map((text, index) => {
       const row = `${String(first + index).padStart(5)}  ${printable(text.replaceAll('\t', '  '))}\n`;
       return first + index === line ? html`<mark>${row}</mark>` : html`${row}`;
     });
-    return html`<figure class="source"><figcaption>${file}:${line}</figcaption><pre>${rows}</pre></figure>`;
+    const thrown = error === undefined ? '' : `: ${printable(error)}`;
+    return html`<figure class="source"><figcaption>${file}:${line}${thrown}</figcaption><pre>${rows}</pre></figure>`;
   });
 }
 

@@ -105,7 +105,7 @@ export function runBody(input: ReportInput, note = html``): Html {
     return html`${failureHeadline(input, failure, note)}${timelineSection(input)}${folded('All findings', '', whySection(input))}
 ${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables(input)}</div>`)}`;
   if (failure === undefined) {
-    return html`${headline({ ...input.result, facts: runFacts(input) })}${runSections(input)}`;
+    return html`${headline({ ...input.result, facts: runFacts(input) })}${sourceLines(input.result)}${runSections(input)}`;
   }
   const { result } = input;
   const { checks, faults, goals, replay } = result;

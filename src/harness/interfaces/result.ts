@@ -63,7 +63,7 @@ export interface Goal {
   readonly detail?: string;
 }
 
-/** Some lines of a program around the one at which it crashed, or at which an assertion broke. */
+/** Some lines of a program around the one at which it crashed, threw an error, or broke an assertion. */
 export interface SourceLines {
   readonly file: string;
   /** Counted from 1, as `first` is. */
@@ -72,6 +72,8 @@ export interface SourceLines {
   readonly time: number;
   readonly first: number;
   readonly lines: readonly string[];
+  /** The error that the node printed for this line, if the finding does not name it. */
+  readonly error?: string;
 }
 
 /** The verdict of a run, with the findings that led to it. */

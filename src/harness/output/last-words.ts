@@ -1,4 +1,5 @@
 /** Finds the reason for the end of a program in its last lines of output. */
+import { TracebackReader } from './python-traceback.ts';
 
 /** The line of an error. Java and Node.js print its causes below it, and the last of them says most. */
 const ERROR = /^\S*(error|exception|panic|fatal)\b/i;
@@ -6,11 +7,29 @@ const CAUSE = /^Caused by: |^\s*\[cause\]: |^ {2,}\w+: (?=\w*[Ee]rror: )/;
 const WHY = /^\s+why:\s+/;
 /** What a program tells its user to do next. */
 const ADVICE = /^\s*((do|next|hint|help|tip|usage):|(try|see) |run ['"`])/i;
+/** gunicorn and uvicorn print these below the exception of an application that cannot start. */
+const FAILED_START = /^gunicorn\.errors\.HaltServer: |^ERROR: +Application startup failed\./;
 
-/** Returns the line that says most about the end of a program: its error, and not its stack or its advice. */
-export function lastWordOf(lines: readonly string[]): string {
-  const said = lines.filter((line) => !ADVICE.test(line));
-  const at = said.findLastIndex((line) => ERROR.test(line.replace(CAUSE, '')) || WHY.test(line));
+/**
+ * Returns the line that says most about the end of a program: its error, and not its stack or its advice. It looks at the last
+ * `count` lines, without the frames of Python.
+ */
+export function lastWordOf(lines: readonly string[], count = Infinity): string {
+  const reader = new TracebackReader();
+  // An exception of Python may have any name, so only its position shows what it is.
+  const exceptions = new Set<string>();
+  const withoutFrames = lines.flatMap((line) => {
+    if (reader.read(line)) return [];
+    if (reader.ended !== undefined) exceptions.add(reader.ended.exception);
+    return reader.ended?.exception ?? line;
+  });
+  const said = withoutFrames
+    .filter((line) => !FAILED_START.test(line))
+    .slice(-count)
+    .filter((line) => !ADVICE.test(line));
+  const at = said.findLastIndex(
+    (line) => exceptions.has(line) || ERROR.test(line.replace(CAUSE, '')) || WHY.test(line),
+  );
   const line = said[at] ?? said.findLast((one) => /\b(ERROR|FATAL|PANIC)\b/.test(one));
   if (line === undefined) return said.at(-1) ?? lines.at(-1) ?? 'none';
   if (!WHY.test(line)) return line.replace(CAUSE, '');
@@ -29,8 +48,8 @@ export function processEnding(code: number | null, signal?: string | null): stri
   return typeof signal === 'string' ? `signal ${signal}` : `exit code ${code}`;
 }
 
-/** Explains an exit by how the program ended and by its last lines of output. */
-export function exitReason(ending: string, lines: readonly string[]): ExitReason {
-  const lastWords = lastWordOf(lines);
+/** Explains an exit by how the program ended and by its last `count` lines of output. */
+export function exitReason(ending: string, lines: readonly string[], count?: number): ExitReason {
+  const lastWords = lastWordOf(lines, count);
   return { reason: `${ending}; last words: ${lastWords}`, ending, lastWords };
 }

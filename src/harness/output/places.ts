@@ -6,6 +6,7 @@ import { isAbsolute, join, sep } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
 import { originalOf, pathOf } from '../../build/source-maps.ts';
+import { PYTHON_FRAME } from './python-traceback.ts';
 
 export interface Place {
   readonly file: string;
@@ -17,7 +18,6 @@ export interface Place {
 const FRAME = /^\s*at (?:async )?(?:.*? \((?=.*\)(?: \{)?$))?(.+?):(\d+)(?::(\d+))?\)?(?: \{)?$/;
 const OWN = (bundleFolder ?? join(projectRoot, 'src')) + sep;
 const OWN_LIBRARY = /node_modules[\\/](dockerode|docker-modem|testcontainers)[\\/]/;
-const PYTHON_FRAME = /^\s+File "(.+)", line (\d+)/;
 
 /** The innermost place comes first. Those inside Node.js and Umpire are left out. */
 export function placesIn(lines: readonly string[]): Place[] {

@@ -176,9 +176,10 @@ export function leadsOf(
   path: string,
   { plan, result, recording }: FinishedRun,
 ): Pick<Summary, 'sources' | 'queries' | 'openCommands' | 'debugCommand'> {
-  const sources = (result.sources ?? []).map(
-    ({ file, line, first, lines }) => `${file}:${line}  ${lines[line - first]?.trim()}`,
-  );
+  const sources = (result.sources ?? []).flatMap(({ file, line, first, lines, error }) => [
+    `${file}:${line}  ${lines[line - first]?.trim()}`,
+    ...(error === undefined ? [] : [error]),
+  ]);
   const openCommands = keptServices(path).flatMap(({ script, data }) => {
     const kept = script ?? data;
     return kept === undefined

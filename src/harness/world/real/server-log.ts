@@ -7,6 +7,7 @@ import { shortened, withoutColours } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
 import { exitReason, processEnding } from '../../output/last-words.ts';
+import { TracebackReader } from '../../output/python-traceback.ts';
 import { isDiskFull, MAKE_SPACE } from '../../support/temporary-folder.ts';
 
 const FILE_BYTES = 16_000_000;
@@ -39,6 +40,7 @@ export class ServerLog {
   onLine: ((line: string) => void) | undefined;
   /** Of any kind, without stack frames and empty lines: they would displace the message of the error. */
   readonly #lastLines: string[] = [];
+  readonly #tracebacks = new TracebackReader();
 
   /** The last errors that later lines have displaced, such as the notes of a shutdown. */
   #earlierErrors: string[] = [];
@@ -59,14 +61,16 @@ export class ServerLog {
         : `a server's log cannot be written: ${messageOf(error)}`;
     }
     const plain = withoutColours(line);
-    if (plain.trim() !== '' && !STACK_FRAME.test(plain) && !/: undefined,?$/.test(plain))
+    const isFrame = this.#tracebacks.read(plain) || STACK_FRAME.test(plain);
+    if (plain.trim() !== '' && !isFrame && !/: undefined,?$/.test(plain))
       this.#lastLines.push(shortened(plain));
     const displaced = this.#lastLines.splice(0, this.#lastLines.length - LAST_LINES);
     this.#earlierErrors = [
       ...this.#earlierErrors,
       ...displaced.filter((one) => ERROR_LINE.test(one)),
     ].slice(-ERROR_LINES);
-    if (isWorthKeeping(plain)) this.remember(shortened(plain));
+    if (isFrame || this.#tracebacks.ended !== undefined || isWorthKeeping(plain))
+      this.remember(shortened(plain));
   }
 
   #append(text: string): void {
@@ -90,7 +94,7 @@ export class ServerLog {
   /** Describes an exit that the harness did not request. `signal` is set if a signal ended the process. */
   describeExit(node: number, code: number, signal: string | undefined): Omit<ServerExit, 'time'> {
     const ending = processEnding(code, signal);
-    const why = exitReason(ending, this.#lastWarnings());
+    const why = exitReason(ending, this.#ownWarnings(), LAST_LINES);
     const isCrash =
       signal !== undefined || code === CRASH_EXIT_CODE || code === UNEXPECTED_EXIT_CODE;
     this.remember(`the process ended: ${ending}`);
@@ -100,12 +104,10 @@ export class ServerLog {
     return { node, code, ...why, isCrash, output };
   }
 
-  /** The last warnings since the last exit that the harness did not request. */
-  #lastWarnings(): string[] {
+  /** The warnings since the last exit that the harness did not request. */
+  #ownWarnings(): string[] {
     const own = this.warnings.slice(Math.max(0, this.warnings.length - this.#warningsSinceExit));
-    return own
-      .filter((line) => line.trim() !== '' && !STACK_FRAME.test(line) && !FIELD.test(line))
-      .slice(-LAST_LINES);
+    return own.filter((line) => line.trim() !== '' && !STACK_FRAME.test(line) && !FIELD.test(line));
   }
 }
 
