@@ -10,7 +10,7 @@ export function declareInit(program: Command, act: Act): void {
     )
     .argument(
       '[file]',
-      'where to write it, or a Compose file or package.json to write it for',
+      'where to write it, or a Compose file, package.json, pyproject.toml, requirements.txt or manage.py to write it for',
       DEFAULT_SYSTEM_FILE,
     )
     .action((file: string, options: OutputOptions) =>

@@ -11,7 +11,7 @@ import { shownPath } from '../../../jobs/summary/host.ts';
 import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';
 import type { ProjectTest } from './application-test.ts';
-import { testOfFile, testOfProjectAround } from './find-project.ts';
+import { isProjectFile, testOfFile, testOfProjectAround } from './find-project.ts';
 
 const EXAMPLE = join(projectRoot, 'examples/ids');
 const MODULE = 'ids.ts';
@@ -37,7 +37,7 @@ function writeForProject(path: string, { text, found, steps }: ProjectTest, shel
 }
 
 export async function initCommand(path: string, shell: Shell): Promise<number> {
-  if (/\.ya?ml$/.test(path) || basename(path) === 'package.json') {
+  if (isProjectFile(path)) {
     const testFile = join(dirname(path), DEFAULT_SYSTEM_FILE);
     requireNew(testFile, 'Rename it, and run the command again.');
     return writeForProject(testFile, await testOfFile(path), shell);

@@ -1,11 +1,11 @@
 /** The test file that `umpire init` writes for the application of a `package.json`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { inspect } from 'node:util';
 import { z } from 'zod';
 import { messageOf } from '../../../base/thrown.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
-import { applicationTest, type ProjectTest } from './application-test.ts';
+import type { ProjectTest } from './application-test.ts';
+import { commandTest } from './command-test.ts';
 
 const texts = z.record(z.string(), z.string()).default({});
 const manifestSchema = z.object({
@@ -37,10 +37,6 @@ const MIGRATION_TOOLS: Readonly<Record<string, string>> = {
   'knexfile.js': 'npx knex migrate:latest',
   'knexfile.ts': 'npx knex migrate:latest',
 };
-const OTHER_VARIABLES = [
-  '// If the application or its migration reads other variables than DATABASE_URL, set them. The user and the database are postgres:',
-  '// environment: ({ db }) => ({ DB_HOST: db.host, DB_PORT: String(db.port), DB_PASSWORD: db.password }),',
-];
 /** Umpire sets these for each node, so the script's values must not replace them. */
 const OWN_VARIABLES = ['HOST', 'PORT', 'DATABASE_URL', 'REDIS_URL'];
 const PLAIN_WORDS = /^[\w\s./:=@,+-]+$/;
@@ -110,34 +106,12 @@ export function packageTest(path: string): ProjectTest | undefined {
   const packages = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies });
   const hasPostgres =
     packages.some((name) => POSTGRES_PACKAGE.test(name)) || hasPrismaOnPostgres(folder);
-  const migrate = hasPostgres ? migrationOf(manifest, folder) : undefined;
-  const imports: string[] = [];
-  const uses: string[] = [];
-  const found = [`the nodes run \`${command}\``];
-  if (hasPostgres) {
-    imports.push('postgres');
-    uses.push(`db: postgres(${migrate === undefined ? '' : `{ migrate: ${inspect(migrate)} }`})`);
-    found.push(`with PostgreSQL (${migrate ? `\`${migrate}\`` : 'no migration script found'})`);
-  }
-  if (packages.some((name) => REDIS_PACKAGE.test(name))) {
-    imports.push('redis');
-    uses.push('redis: redis()');
-    found.push('with Redis');
-  }
-  const system = [`command: ${inspect(command)},`];
-  if (Object.keys(environment).length > 0)
-    system.push(`environment: ${inspect(environment, { breakLength: Infinity })},`);
-  if (uses.length > 0) system.push(`uses: { ${uses.join(', ')} },`);
-  if (hasPostgres) system.push(...OTHER_VARIABLES);
-  const variables = imports.map((name) => (name === 'redis' ? 'REDIS_URL' : 'DATABASE_URL'));
-  const steps = [
-    `check that the application reads ${['PORT', ...variables].join(', ')} from its environment, and uses no real service`,
-    ...('build' in manifest.scripts ? ['npm run build'] : []),
-  ];
-  return {
-    text: applicationTest({ system, imports, hasPostgres }),
-    found: found.join(', '),
-    steps,
-    hasDatabase: uses.length > 0,
-  };
+  return commandTest({
+    command,
+    environment,
+    hasPostgres,
+    migrate: migrationOf(manifest, folder),
+    hasRedis: packages.some((name) => REDIS_PACKAGE.test(name)),
+    steps: 'build' in manifest.scripts ? ['npm run build'] : [],
+  });
 }
