@@ -40,7 +40,7 @@ const db = postgres({
 const system = defineSystem({
   name: SERVICE,
   command: service.command,
-  uses: service.hasQueue ? { db, queue: redis() } : { db },
+  uses: { db, ...(service.hasQueue && { queue: redis() }) } as { db: typeof db },
 });
 
 export const workload = defineWorkload(system, {
