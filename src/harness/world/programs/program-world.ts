@@ -374,7 +374,10 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
         const output = this.#lastLines(node).slice(-30);
         // The reason of a guest's crash is its error already.
         const isExplained = exit.isCrash && isOfProcess === undefined;
-        const why = isExplained || output.length === 0 ? {} : exitReason(exit.reason, output);
+        const why =
+          isExplained || output.length === 0
+            ? {}
+            : exitReason(exit.reason, this.#lastLines(node), 30);
         this.emit('exit', { node, time: this.nowNs(), ...exit, ...why, output });
       },
     });
