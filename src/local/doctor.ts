@@ -154,7 +154,7 @@ function steppedServers(): Finding {
     isFound: why === undefined,
     isNeeded: false,
     what: why ?? 'the scheduler is compiled, and gets its namespaces',
-    purpose: 'simulation: postgres() and redis() on the simulated clock',
+    purpose: 'simulation: postgres(), redis(), and programs other than Node.js',
   };
 }
 

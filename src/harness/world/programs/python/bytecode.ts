@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { keptFile } from '../../../support/kept-files.ts';
+import { keptFile, removeOldest } from '../../../support/kept-files.ts';
 import { HOME } from '../../stepped/launch.ts';
 
 /**
@@ -33,6 +33,8 @@ for path in sys.argv[2:]:
 `;
 const BYTECODE = /^(.*)\.[^./]+?-\d+t?(?:\.opt-(\d))?\.pyc$/;
 const BATCH_BYTES = 300_000;
+/** Each edit of a source leaves a batch in the cache. */
+const MOST_KEPT = 4000;
 const MOST_BYTES = 1 << 30;
 /** The sources of a folder are not looked at again for so long. */
 const FRESH_MS = 2000;
@@ -54,6 +56,7 @@ interface Batch {
 const folders = new Map<string, { readonly batches: Batch[]; readonly listedMs: number }>();
 /** By the level of optimization and the stamp of a batch. */
 const compiled = new Map<string, ReadonlyMap<string, Module>>();
+let hasTidied = false;
 
 const stampOf = (path: string, { size, mtimeMs, ctimeMs }: Stats): string =>
   `${path} ${size} ${mtimeMs} ${ctimeMs}\n`;
@@ -95,6 +98,8 @@ function compile(python: string, level: string, { sources, stamp }: Batch): Map<
     const env = { LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH };
     const { status, stdout, stderr } = spawnSync(python, words, { env, maxBuffer: MOST_BYTES });
     if (status !== 0) throw new Error(`${python} could not compile ${sources[0]}: ${stderr}`);
+    if (!hasTidied) removeOldest('bytecode', MOST_KEPT);
+    hasTidied = true;
     writeFileSync(draft, stdout);
   });
   const packed = readFileSync(path);

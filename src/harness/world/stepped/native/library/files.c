@@ -12,6 +12,10 @@ static const char *const OF_HOST[] = {
   "/etc/nsswitch.conf", "/etc/machine-id",
 };
 static const char *const OF_PROCESS[] = { "exe", "cwd", "fd", "maps", "cmdline", "environ" };
+/* Other devices, such as pseudo-terminals, act on their own schedule. */
+static const char *const DEVICES[] = {
+  HOME, "/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom", "/dev/stdin", "/dev/fd",
+};
 static const char *const STANDARD_OUTPUTS[] = {
   "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1", "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2",
 };
@@ -28,7 +32,8 @@ static bool startsWithAny(const char *text, const char *const *starts, size_t co
 /* The result is valid until the next call. */
 const char *pathInRun(const char *path) {
   static char replaced[PATH_MAX];
-  if (!path || !startsWithAny(path, OF_HOST, COUNT(OF_HOST))) return path;
+  if (!path) return path;
+  if (!startsWithAny(path, OF_HOST, COUNT(OF_HOST)) && strcmp(path, "/proc") && strcmp(path, "/sys")) return path;
   if (startsWith(path, "/proc/self/") && startsWithAny(path + strlen("/proc/self/"), OF_PROCESS, COUNT(OF_PROCESS))) return path;
   size_t digits = startsWith(path, "/proc/") ? strspn(path + strlen("/proc/"), "0123456789") : 0;
   /* All living processes have the same figures. */
@@ -84,6 +89,9 @@ long doOpen(int folder, const char *path, int flags, int mode) {
   if (!path) return -EFAULT;
   int output = outputAt(path);
   if (output >= 0) return sys(SYS_fcntl, output, flags & O_CLOEXEC ? F_DUPFD_CLOEXEC : F_DUPFD, 0);
+  if (!strcmp(path, "/dev/tty")) return -ENXIO;
+  bool isOtherDevice = startsWith(path, "/dev/") && !startsWithAny(path, DEVICES, COUNT(DEVICES));
+  if (isOtherDevice && sys(SYS_faccessat, AT_FDCWD, path, F_OK) == 0) refuse("opens the device %s", path);
   if (isBelowUnlisted(path)) {
     askFor(path);
     return -ENOENT;
