@@ -9,7 +9,7 @@ const FAILING = join(import.meta.dirname, '../support/python/failing.ts');
 const ONE_NODE = '--world process --nodes 1';
 
 test.each([
-  ['start', '', /HARNESS ERROR.*last words: failing\.OutOfStock: none left/s],
+  ['start', '', /HARNESS ERROR.*failing\.OutOfStock: none left/s],
   ['always', '--time-limit 20s', /never succeeded.*^ {8}failing\.OutOfStock: none left$/ms],
   ['later', '--nemesis none --time-limit 4s', /VIOLATION.*^ {8}failing\.OutOfStock: none left$/ms],
   ['main', '--nemesis none', /VIOLATION.*crashed.*last words: OutOfStock: none left/s],

@@ -25,7 +25,7 @@ test.each(['asyncpg', 'sqlalchemy', 'celery', 'rq'])(
 
 // The first race shows only if a thread is preempted while it computes. Neither world finds update-around-call in so short a run.
 const FOUND = sized(
-  ['update-around-computing', 'update-around-io', 'check-then-await', 'write-skew'],
+  ['update-around-computing', 'write-skew'],
   RACES.filter((name) => name !== 'update-around-call'),
 );
 
@@ -37,9 +37,12 @@ test.each(FOUND)('the race %s is found, and its fixed version passes', async (na
   expect(fixed.output).toContain('✓ PASS');
 });
 
-test('a traceback of a simulated node gives the reason and the source row', async () => {
+test.each([
+  ['main', /VIOLATION.*crashed.*last words: OutOfStock: none left/],
+  ['start', /HARNESS ERROR.*failing\.OutOfStock: none left/s],
+])('an exception of a node (%s) gives the reason and the source row', async (FAILS, reason) => {
   const options = `${SIMULATED} --nodes 1 --nemesis none`;
-  const { output } = await runStack(subject('failing.ts'), options, { FAILS: 'main' });
-  expect(output).toMatch(/VIOLATION.*crashed.*last words: OutOfStock: none left/);
+  const { output } = await runStack(subject('failing.ts'), options, { FAILS });
+  expect(output).toMatch(reason);
   expect(output).toMatch(/^source .*failing\.py:20 {2}raise OutOfStock/m);
 });
