@@ -1,3 +1,4 @@
+/** Tells the address of a socket in the way of the native layer of Node.js. */
 import { isIPv6 } from 'node:net';
 import type { Endpoint } from '../simulation/addresses.ts';
 

@@ -124,6 +124,8 @@ struct slot {
   /* The child that has to run another program or exit before this thread can take a turn, or 0. */
   int suspendedFor;
   int64_t wakeUs;
+  /* When the last interruption of the thread in its computing ended. */
+  int64_t interruptedAtUs;
   /* The futex that the program waits on, and the place of the thread in the queue of that futex. */
   const void *awaited;
   uint64_t ticket;

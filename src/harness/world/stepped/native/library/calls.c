@@ -221,7 +221,7 @@ static long performOnMachine(long number, union word *words) {
 }
 
 long perform(long number, union word *words) {
-  if (number == CALL_INTERRUPT) return interrupt(N(0) & 1);
+  if (number == CALL_INTERRUPT) return interrupt();
   if (number == CALL_REFUSE) refuse(P(0), P(1));
   if (number == CALL_SLEEP) {
     sleepFor(0);

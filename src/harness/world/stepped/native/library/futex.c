@@ -38,11 +38,13 @@ static long awaitFutex(const int *address, int value, int64_t endUs) {
   if (*address != value) return -EAGAIN;
   /* A loop of waits that have already timed out has to let others run. */
   struct wait wait = { .endUs = endUs > clockUs() ? endUs : clockUs() + 1, .restarts = endUs == NEVER };
+  int64_t beganUs = clockUs();
   ME->awaited = address;
   ME->ticket = shared->tickets++;
   long result = 0;
   while (ME->awaited && result == 0) result = awaitChange(&wait);
   ME->awaited = NULL;
+  lagIfInterrupted(beganUs);
   return endWait(&wait, result);
 }
 

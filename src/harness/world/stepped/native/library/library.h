@@ -77,7 +77,8 @@ void beginProcess(void);
 void beginServing(void);
 void chooseInterruption(void);
 void countCall(bool isOfFile);
-long interrupt(bool isLong);
+long interrupt(void);
+void lagIfInterrupted(int64_t waitBeganUs);
 
 /* clock.c */
 int64_t clockUs(void);

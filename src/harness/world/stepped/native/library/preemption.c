@@ -5,21 +5,26 @@
  */
 #include "library.h"
 
-enum { MOST_COMPARISONS = 64, ALLOCATION_DOUBLINGS = 14, MOST_CALLS = 8 };
+enum { MOST_COMPARISONS = 64, MOST_CALLS = 8, ALLOCATION_DOUBLINGS = 12 };
 /* A thread that has allocated so often without waiting has used about so much time. This also lets others end a loop of polling. */
 enum { LONG_ALLOCATIONS = 1 << 22, LONG_US = 200000 };
+/* Threads count as concurrent for so long after one has followed another. */
+enum { CONCURRENT_US = 50000 };
+/* Interpreters hand over their lock after about 5 ms. */
+enum { LEAST_HANDOVER_US = 6000, HANDOVER_WITHIN_US = 10 };
 
 /* The running thread is interrupted when one of these counts reaches 0. */
 static int comparisonsLeft;
-static int allocationsLeft = LONG_ALLOCATIONS;
 static int callsLeft;
-static bool isLong = true;
+static int allocationsLeft = LONG_ALLOCATIONS;
+static int allocationsGiven = LONG_ALLOCATIONS;
+/* The most allocations that a thread has recently made between two waits. */
+static int usualAllocations;
 
 /* The process has waited for a descriptor. Its start is not interrupted, because its counts depend on where the program is installed. */
 static bool isServing;
-/* More than one thread of the process has run since then. */
-static bool isThreaded;
 static int lastThread;
+static int64_t concurrentUntilUs;
 
 /* Each order of magnitude is equally likely. */
 int64_t randomMagnitude(int64_t least, int doublings) {
@@ -28,49 +33,72 @@ int64_t randomMagnitude(int64_t least, int doublings) {
 }
 
 void beginProcess(void) {
-  isServing = isThreaded = false;
-  lastThread = 0;
+  isServing = false;
+  lastThread = usualAllocations = concurrentUntilUs = 0;
 }
 
 void beginServing(void) {
+  if (!isServing) allocationsGiven = allocationsLeft = LONG_ALLOCATIONS;
   isServing = true;
+}
+
+static bool isThreaded(void) {
+  return shared->nowUs < concurrentUntilUs;
+}
+
+/* Half of the choices spread evenly over a usual turn, so that a race late in a request is as likely as an early one. */
+static int chooseAllocations(void) {
+  return randomBelow(2) ? 1 + randomBelow(usualAllocations + 1) : randomMagnitude(1, ALLOCATION_DOUBLINGS);
 }
 
 /* Called whenever a thread gets on with its program after a wait. It always uses a random number: see `rankOf` in scheduler.c. */
 void chooseInterruption(void) {
   int choice = randomBelow(4);
+  int used = allocationsGiven - allocationsLeft;
   comparisonsLeft = callsLeft = 0;
-  allocationsLeft = LONG_ALLOCATIONS;
-  isLong = true;
+  allocationsGiven = allocationsLeft = LONG_ALLOCATIONS;
   if (!isServing || shared->isUndisturbed) return;
-  isThreaded |= lastThread != 0 && lastThread != ME->tid;
+  usualAllocations = used > usualAllocations ? used : usualAllocations - usualAllocations / 32;
+  if (lastThread != 0 && lastThread != ME->tid) concurrentUntilUs = shared->nowUs + CONCURRENT_US;
   lastThread = ME->tid;
   /* A first process with one thread usually only starts others, or has nobody to race with. */
-  if (!isThreaded && ME->pid == shared->slots[0].pid) return;
-  if (choice == 0) {
-    callsLeft = 1 + randomBelow(MOST_CALLS);
-  } else if (choice > 1 && !isThreaded) {
-    comparisonsLeft = 1 + randomBelow(MOST_COMPARISONS);
-  } else if (choice > 1) {
-    allocationsLeft = randomMagnitude(1, ALLOCATION_DOUBLINGS);
-    isLong = false;
-  }
+  if (!isThreaded() && ME->pid == shared->slots[0].pid) return;
+  if (choice == 0) callsLeft = 1 + randomBelow(MOST_CALLS);
+  else if (choice > 1 && isThreaded()) allocationsGiven = allocationsLeft = chooseAllocations();
+  else if (choice > 1) comparisonsLeft = 1 + randomBelow(MOST_COMPARISONS);
 }
 
-/* Threads are interrupted for up to 15 ms, and processes for up to 4 ms. */
-long interrupt(bool isAfterLongWork) {
-  sleepFor(isAfterLongWork ? LONG_US : isThreaded ? randomMagnitude(240, 6) : randomMagnitude(60, 6));
+/* A thread that computes is interrupted for up to 24 ms. After a call, or as a process, it is interrupted for up to 4 ms. */
+long interrupt(void) {
+  if (allocationsLeft > 0) {
+    sleepFor(randomMagnitude(60, 6));
+  } else if (allocationsGiven == LONG_ALLOCATIONS) {
+    sleepFor(LONG_US);
+  } else {
+    sleepFor(randomMagnitude(LEAST_HANDOVER_US, 2));
+    ME->interruptedAtUs = clockUs();
+  }
   return 0;
+}
+
+/*
+ * A thread that waits for a futex right after its interruption has probably just handed over a lock. It stays away for a while, or it
+ * would get the lock back before another thread has reached the same code.
+ */
+void lagIfInterrupted(int64_t waitBeganUs) {
+  bool lags = ME->interruptedAtUs + HANDOVER_WITHIN_US >= waitBeganUs;
+  ME->interruptedAtUs = 0;
+  if (lags) sleepFor(randomMagnitude(LEAST_HANDOVER_US, 2));
 }
 
 /* Processes share only files, but threads may race around any call. */
 void countCall(bool isOfFile) {
-  if ((isOfFile || isThreaded) && callsLeft > 0 && --callsLeft == 0) interrupt(false);
+  if ((isOfFile || isThreaded()) && callsLeft > 0 && --callsLeft == 0) interrupt();
 }
 
 /* A database calls this function some dozen times in a statement, so other statements can run within it. */
 REPLACES int memcmp(const void *left, const void *right, size_t size) {
-  if (comparisonsLeft > 0 && --comparisonsLeft == 0) syscall(CALL_INTERRUPT, false);
+  if (comparisonsLeft > 0 && --comparisonsLeft == 0) syscall(CALL_INTERRUPT);
   const unsigned char *one = left;
   const unsigned char *other = right;
   for (; size > 0; size--, one++, other++) {
@@ -80,6 +108,6 @@ REPLACES int memcmp(const void *left, const void *right, size_t size) {
 }
 
 REPLACES void *malloc(size_t size) {
-  if (--allocationsLeft == 0) syscall(CALL_INTERRUPT, isLong);
+  if (--allocationsLeft == 0) syscall(CALL_INTERRUPT);
   return NEXT(malloc)(size);
 }
