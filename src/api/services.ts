@@ -2,6 +2,7 @@
 
 export type { ServiceFault } from '../harness/nemesis/service-faults.ts';
 export type { SimulatedServer } from '../systems/services/controls.ts';
+export type { PoolerOption } from '../systems/services/pgbouncer.ts';
 export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
 export type { Migration, MigrationTarget } from '../systems/services/postgres-migration.ts';
 export { type RedisOptions, redis } from '../systems/services/redis.ts';

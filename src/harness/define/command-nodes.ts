@@ -32,8 +32,11 @@ export function withoutCommand(given: object): object {
       HOST: self.host,
       PORT: `${Object.values(self.ports)[0]}`,
     };
-    for (const [key, { variable }] of uses)
-      if (variable !== undefined) usual[variable] ??= `${field(field(used, key), 'url')}`;
+    for (const [key, { variable, readVariable }] of uses) {
+      if (variable === undefined || variable in usual) continue;
+      usual[variable] = `${field(field(used, key), 'url')}`;
+      if (readVariable !== undefined) usual[readVariable] = `${field(field(used, key), 'readUrl')}`;
+    }
     const access = Object.fromEntries(uses.map(([key]) => [key, field(used, key)]));
     return {
       command: isLine ? ['sh', '-c', command] : (command as readonly string[]),

@@ -36,6 +36,9 @@ const BUILT_IN: readonly (readonly [Occasion, readonly string[]])[] = [
 /** These faults of a service, and those that make it refuse, run only in phases. Its other faults always run. */
 const OF_SERVICES_IN_PHASES = [...RARE_BREAKS, 'sigterm', 'pause', 'stall'];
 
+/** These faults of a service run in the first phase, and have a series too. */
+const OF_REPLICAS = ['lag', 'promote'];
+
 /** The sizes of the clusters in which a fault does most, where that is not three nodes. Of four, neither half is a quorum. */
 export const BEST_NODES: Readonly<Record<string, number>> = {
   'partition-halves': 4,
@@ -107,6 +110,10 @@ const LATE_REPLIES: Series = { turns: 1, holdMs: [LATE_MS, LATE_MS] };
 const FAILOVERS: Series = { turns: 1, holdMs: [2000, 3000] };
 /** A consumer has to poll in this time. The stalled transaction may also be its own, so there are several. */
 const STALLS: Series = { turns: 4, holdMs: [300, 1400] };
+/** A client has to write and then read in this time. */
+const LAGS: Series = { turns: 2, holdMs: [1500, 2500] };
+/** Clients reach the new primary in this time, while it has no replica. */
+const PROMOTIONS: Series = { turns: 1, holdMs: [1000, 2000] };
 /** The next rare write may follow at once, and is missed while a node is down. */
 const KILLS_AFTER_WRITES: Series = { turns: 10, holdMs: [50, 150], followsWrite: true };
 
@@ -129,7 +136,9 @@ export function phasesFor(
   const named = (name: string): Choice[] =>
     ofServices.filter(([kind]) => ownNameOf(kind as FaultKind) === name);
   const [failovers, stalls] = [named('failover'), named('stall')];
-  const others = ofServices.filter((one) => !failovers.includes(one) && !stalls.includes(one));
+  const [lags, promotions] = [named('lag'), named('promote')];
+  const inOwnSeries = [...failovers, ...stalls, ...lags, ...promotions];
+  const others = ofServices.filter((one) => !inOwnSeries.includes(one));
   const ofNodes = kinds.filter((kind) => !kind.service && hasOwnPhase(kind)).map((kind) => [kind]);
   const where = (choices: readonly Choice[], test: (kind: FaultKind) => unknown): Choice[] =>
     prng.shuffle(choices.filter(([kind]) => test(kind as FaultKind)));
@@ -190,6 +199,8 @@ export function phasesFor(
     { ...long('a long outage', [outage], outageMs), isOutage: true },
     inSeries('kills after a rare write', plainKills, KILLS_AFTER_WRITES, 'light'),
     inSeries(titleOf(stalls), stalls.flatMap(alone), STALLS, 'steady'),
+    inSeries(titleOf(lags), lags.flatMap(alone), LAGS, 'steady'),
+    inSeries(titleOf(promotions), promotions.flatMap(alone), PROMOTIONS, 'steady'),
     {
       ...inSeries(titleOf(failovers), failovers.flatMap(alone), FAILOVERS, 'light'),
       isLasting: true,
@@ -230,7 +241,10 @@ export function phasesFor(
 export const hasOwnPhase = (kind: FaultKind): boolean =>
   kind.family !== 'own' ||
   (kind.service !== undefined &&
-    (mannerOf(kind) !== undefined || occasionOf(kind) === 'phases' || !hasTag(kind, 'slow-steps')));
+    (mannerOf(kind) !== undefined ||
+      occasionOf(kind) === 'phases' ||
+      OF_REPLICAS.includes(ownNameOf(kind)) ||
+      !hasTag(kind, 'slow-steps')));
 
 /** Groups the faults of services by the rest of their names. */
 export function groupsOf(kinds: readonly FaultKind[]): readonly Choice[] {

@@ -1,5 +1,6 @@
 /** A service that is one program with one port. Its faults act on this, whether it is real or simulated. */
 import type { Prng } from '../../base/prng.ts';
+import type { Task } from '../../base/task.ts';
 import type { MessageText } from '../messages/message-trace.ts';
 import type { AcknowledgedWrite, Breaks, WriteWatch } from './breaks.ts';
 import type { NodeProgram } from './node-program.ts';
@@ -46,6 +47,28 @@ export type CommandsAt = (at: HostAndPort, prng: Prng) => RefusalCommands;
 /** A server has only the faults for which it has commands. */
 export type Refusals = Readonly<Partial<Record<Refusal, CommandsAt>>>;
 
+/** An address that leads to one of several servers. Its link is the way from the other servers to that one. */
+export interface MovableAddress
+  extends HostAndPort,
+    Pick<ServiceLink, 'setCut' | 'setDelay' | 'roundTrip'> {
+  /** Open connections stay where they are. */
+  moveTo(server: HostAndPort): void;
+}
+
+/** The replicas of a service, as its faults see them. */
+export interface Replicas {
+  /** The way from the replicas to the primary. */
+  readonly link: Pick<ServiceLink, 'setDelay' | 'roundTrip'>;
+  /** Waits until the replicas have all that the primary has now. It gives up after a while, because another fault may be in the way. */
+  catchUp(): Task;
+  /** Cuts the replicas off for `lagMs`, kills the primary, and promotes a replica. Returns what it has done, for the report. */
+  promote(lagMs: number, nodes: readonly number[]): Task<string>;
+  /** Starts the old primary as a replica. */
+  rejoin(): Task;
+  /** Asks the servers: is there a primary, and does each other server follow it? */
+  roles(): Task<{ readonly hasPrimary: boolean; readonly areAllFollowing: boolean }>;
+}
+
 /** What the faults of a service need. */
 export interface ServiceTarget {
   linkOf(node: number): ServiceLink;
@@ -58,6 +81,8 @@ export interface ServiceTarget {
   whyUnmet?(): string | undefined;
   isServing(done: (isServing: boolean) => void): void;
   isPaused(done: (isPaused: boolean) => void): void;
+  /** If it has replicas, all other members act on its present primary. */
+  readonly replicas?: Replicas | undefined;
   /** Runs a function that talks to the server itself, without a link. */
   operate?<T>(
     run: (at: HostAndPort) => Promise<T>,

@@ -11,6 +11,8 @@ export interface UsedService<Access = unknown, Controls = unknown>
   faults(name: string): readonly FaultKind[];
   /** The environment variable from which applications usually read its address, such as `DATABASE_URL`. */
   readonly variable?: string | undefined;
+  /** The same for the address of its replicas, if it has some. */
+  readonly readVariable?: string | undefined;
   /** Why it cannot run in this world, or undefined if it can. */
   whyNotIn?(world: WorldName): string | undefined;
   /**
@@ -30,4 +32,10 @@ export interface PreparationPlace {
 }
 
 /** Nothing can listen at port 0. */
-export const NO_SERVICE = { url: 'tcp://127.0.0.1:0', host: '127.0.0.1', port: 0, password: '' };
+export const NO_SERVICE = {
+  url: 'tcp://127.0.0.1:0',
+  readUrl: 'tcp://127.0.0.1:0',
+  host: '127.0.0.1',
+  port: 0,
+  password: '',
+};

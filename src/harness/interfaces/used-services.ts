@@ -11,14 +11,14 @@ import { fullMessageOf } from '../support/harness-error.ts';
 import type { QueryResult } from './invariant.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
-import type { ServiceProgram, SteppedProgram } from './service-program.ts';
+import type { MovableAddress, ServiceProgram, SteppedProgram } from './service-program.ts';
 
 /**
- * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Two states are no ends: an
- * `obstacle` may explain why nodes are stuck, and a `premise` is something on which a pass rests.
+ * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Three states are no ends: an
+ * `obstacle` may explain why nodes are stuck, a `hint` may explain a violation, and a `premise` is something on which a pass rests.
  */
 export interface ServiceEnd {
-  readonly state: 'failed' | 'restarting' | 'restarted' | 'obstacle' | 'premise';
+  readonly state: 'failed' | 'restarting' | 'restarted' | 'obstacle' | 'hint' | 'premise';
   readonly text: string;
 }
 
@@ -59,6 +59,10 @@ export interface ServiceSite {
   addProgram?(name: string, port: number, programAt: (host: string) => NodeProgram): ServiceProgram;
   /** Present in the same sites. It throws if this host cannot run the server. */
   addServer?(name: string, program: SteppedProgram): ServiceProgram;
+  /** Present in the same sites. The address first leads to the first of these results of `addServer`. */
+  addAddress?(servers: readonly ServiceProgram[]): MovableAddress;
+  /** Present in the same sites. The link of a node covers all these results of `addServer`, and has the address of the first. */
+  linksTo?(servers: readonly ServiceProgram[]): Pick<ServiceProgram, 'linkOf' | 'users'>;
   schedule(delayMs: number, action: () => void): void;
   /** The answer is empty if the connection was refused or closed, and undefined if it stayed silent. */
   askText(

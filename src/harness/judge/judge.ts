@@ -263,6 +263,7 @@ export function judge(
       0,
       ...serviceEnds
         .filter(({ state }) => state !== 'premise' || verdict === 'pass')
+        .filter(({ state }) => state !== 'hint' || verdict === 'violation')
         .map(({ text }) => text),
     ),
     checks,

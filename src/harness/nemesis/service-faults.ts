@@ -24,6 +24,7 @@ import { disturbances, disturbing, orderOf } from './connection-faults.ts';
 import { GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
 import { SERVICE_START_MS } from './own-steps.ts';
 import { refusalSteps } from './refusal-steps.ts';
+import { lagSteps, promotionSteps, withCatchUp } from './replica-steps.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;
@@ -37,6 +38,7 @@ interface Row extends Pick<FaultKind, 'title' | 'draw' | 'tags' | 'params'> {
   readonly isOfServer?: true;
   /** Present if it needs commands of the server. */
   readonly refusal?: Refusal;
+  readonly needsReplicas?: true;
   steps(scene: Scene): FaultSteps;
 }
 
@@ -68,6 +70,8 @@ const ofServer = {
   tags: ['stops', 'slow-steps'],
   draw: drawNothing,
 } as const;
+
+const ofReplicas = { isOfServer: true, needsReplicas: true, tags: ['slow-steps'] } as const;
 
 function refusing(refusal: Refusal, title: string): Row {
   return {
@@ -148,6 +152,21 @@ const rows = {
     ...refusing('stall', 'a transaction stalls in its commit, while later ones overtake it'),
     tags: ['slow-steps'],
   },
+  lag: {
+    ...ofReplicas,
+    title: 'the replicas of the service fall behind its primary',
+    params: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
+    draw: (prng) => ({ target: { pick: 'any' }, params: { delayMs: prng.int(300, 1000) } }),
+    steps: (scene) => whenUsed(scene, scene.nodes, true, lagSteps(scene)),
+  },
+  promote: {
+    ...ofReplicas,
+    title:
+      'the primary of the service dies, and a replica that may lack its last writes is promoted',
+    params: { lagMs: { least: 0, most: 10_000 } },
+    draw: (prng) => ({ target: { pick: 'any' }, params: { lagMs: prng.int(400, 1000) } }),
+    steps: (scene) => whenUsed(scene, scene.nodes, true, promotionSteps(scene)),
+  },
 } as const satisfies Record<ServiceFault, Row>;
 
 /** A fault of a service, without the name of the service in front. */
@@ -166,12 +185,16 @@ export type ServiceFault =
   | 'pause'
   | 'late-reply'
   | 'blackhole'
-  | ('read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall');
+  | ('read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall')
+  | ('lag' | 'promote');
 /** These need commands of the server. */
 export const REFUSALS = Object.values<Row>(rows).flatMap(({ refusal }) => refusal ?? []);
+export const REPLICA_FAULTS = (Object.keys(rows) as ServiceFault[]).filter(
+  (fault) => (rows[fault] as Row).needsReplicas,
+);
 /** The faults that any program can have. */
 export const SERVICE_FAULTS = (Object.keys(rows) as ServiceFault[]).filter(
-  (fault) => (rows[fault] as Row).refusal === undefined,
+  (fault) => (rows[fault] as Row).refusal === undefined && !REPLICA_FAULTS.includes(fault),
 );
 
 /** The parameter of a cluster for which this service gets a mounted disk. */
@@ -179,7 +202,7 @@ export const diskSetting = (name: string): string => `${name}LosesPower`;
 
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
 export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
-  const { steps, isOfServer, refusal: _, needs = [], ...row }: Row = rows[fault];
+  const { steps, isOfServer, refusal: _, needsReplicas: __, needs = [], ...row }: Row = rows[fault];
   const serviceIn = (world: World): ServiceTarget =>
     world.services?.get(name) as unknown as ServiceTarget;
   function* whyNoTraffic(world: World): Task<string | undefined> {
@@ -208,14 +231,11 @@ export function serviceFault(name: string, fault: ServiceFault, refusals?: Refus
       nodes: isOfServer ? [] : context.victims,
       injections: [],
       expectations: [],
-      steps: ({ world }) =>
-        steps({
-          ...context,
-          name,
-          world,
-          refusals,
-          service: serviceIn(world),
-        }),
+      steps({ world }) {
+        const service = serviceIn(world);
+        const own = steps({ ...context, name, world, refusals, service });
+        return isOfServer && service.replicas ? withCatchUp(own, service.replicas) : own;
+      },
     }),
   };
 }

@@ -109,7 +109,9 @@ function withObstacles(
   explanation: ReturnType<typeof explanationOf>,
   run: FinishedRun | undefined,
 ): typeof explanation {
-  const obstacles = (run?.recording.serviceEnds ?? []).filter(({ state }) => state === 'obstacle');
+  const obstacles = (run?.recording.serviceEnds ?? []).filter(
+    ({ state }) => state === 'obstacle' || state === 'hint',
+  );
   if (obstacles.length === 0) return explanation;
   const parts = [explanation.detail ?? [], obstacles.map(({ text }) => text)].flat();
   return { ...explanation, detail: parts.join('; ') };

@@ -6,6 +6,8 @@ import type { Resume, ServiceSite } from '../../harness/interfaces/used-services
 /** The result of `sim.use(postgres())`, and the same for `redis` and `service`. */
 export interface SimulatedServer {
   readonly url: string;
+  /** It leads to a replica. Without `replicas` it is `url`. */
+  readonly readUrl: string;
   readonly host: string;
   readonly port: number;
   /** `kill -9`. What it has written stays. */
@@ -22,7 +24,7 @@ const POLL_MS = 20;
 
 export function controlsOf(
   server: ServiceProgram,
-  url: string,
+  urls: Pick<SimulatedServer, 'url' | 'readUrl'>,
   site: ServiceSite,
   resume: Resume,
 ): SimulatedServer {
@@ -33,7 +35,7 @@ export function controlsOf(
     server.refuse?.();
   };
   return {
-    url,
+    ...urls,
     host: server.host,
     port: server.port,
     kill: () => change('kill'),

@@ -36,6 +36,41 @@ export const MOST_REQUESTS = 10_000;
 /** The parser of replies returns if it can no longer match them with their requests. Any reply then counts as a write. */
 export type Protocol = (listener: Listener) => readonly [requests: Parser, replies: Parser];
 
+/** What a server says about its role. Positions count the bytes of the log of changes. */
+export interface ReplicationStatus {
+  readonly role: 'primary' | 'following' | 'disconnected';
+  readonly received: number;
+  /** Reads see the changes up to here. */
+  readonly applied: number;
+}
+
+/** The commands that set up and change the roles of several servers. */
+export interface Replication {
+  readonly replicas: number;
+  /** See `UsedService`. */
+  readonly readVariable: string;
+  /** Makes a running server a replica. It drops its own data. */
+  follow(at: Login, primary: HostAndPort): Promise<unknown>;
+  /** True if `follow` takes effect only with the next start. */
+  readonly restartsToFollow: boolean;
+  promote(at: Login): Promise<unknown>;
+  statusOf(at: Login): Promise<ReplicationStatus>;
+  /** How to keep acknowledged writes in a failover. It is absent if the settings do that already. */
+  readonly remedy: string | undefined;
+}
+
+/** A program between the nodes and the primary. */
+export interface Pooler {
+  /** For a violation: what the pooler changes for the application. */
+  readonly hint: string | undefined;
+  /** `logins` is the result of `loginsOf`. */
+  describe(primary: HostAndPort, logins: readonly string[]): Description;
+  /** Lists the users of the server. */
+  loginsOf(at: Login): Promise<readonly string[]>;
+}
+
+export type Description = Omit<ServiceDescription, 'image'>;
+
 /** Without `ping`, its port has to accept connections. `port` is for where it has an address of its own. */
 export interface ServiceDescription
   extends Pick<
@@ -61,6 +96,8 @@ export interface ServiceDescription
   orphanNote?(orphans: readonly Orphan[]): string | undefined;
   /** The note of a run that has killed the server, if Umpire has made it more durable than it is by default. */
   readonly durabilityNote?: string | undefined;
+  readonly replication?: Replication | undefined;
+  readonly pooler?: Pooler | undefined;
   urlOf(at: Login): string;
 }
 
@@ -71,6 +108,12 @@ export const COPY_DATA = `copy=$(mktemp -d)
 trap 'stop >/dev/null 2>&1 || :; rm -rf "$copy"' EXIT
 trap exit HUP INT TERM
 cp -R "$(dirname "$0")/data" "$copy/data"`;
+
+/** Undefined for a service that is simulated as a Node program. */
+export function steppedOf(description: Description): SteppedProgram | undefined {
+  const { stepped, protocol } = description;
+  return stepped && { ...description, ...stepped, reader: () => readerOf(protocol) };
+}
 
 /** Follows one connection. */
 export function readerOf(protocol: Protocol | undefined): ReadChunk {

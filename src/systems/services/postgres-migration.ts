@@ -43,7 +43,7 @@ async function runCommand(
   target: MigrationTarget,
 ): Promise<void> {
   const { url, host, port, password } = target;
-  const { DATABASE_URL: nodeUrl = '', ...ofNode } = variablesWith(target);
+  const { DATABASE_URL: nodeUrl = '', ...ofNode } = variablesWith({ ...target, readUrl: url });
   const [program = '', ...words] = typeof command === 'string' ? ['sh', '-c', command] : command;
   const child = spawn(program, words, {
     cwd: folder,

@@ -8,7 +8,7 @@ import type {
   Refusals,
 } from '../../harness/interfaces/service-program.ts';
 import { errorField, OWN_NAME } from './postgres-protocol.ts';
-import { Session, textOf } from './postgres-session.ts';
+import { inSession, Session, textOf } from './postgres-session.ts';
 
 const OTHERS = `pg_stat_activity WHERE backend_type = 'client backend' AND application_name <> '${OWN_NAME}'`;
 const READ_ONLY = '25006';
@@ -38,18 +38,9 @@ END $$; SELECT FROM ${STALLED}`;
 
 /** `database` returns the name of the one that the nodes use. */
 export function postgresRefusals(database: () => string): Refusals {
-  async function inSession<T>(at: HostAndPort, use: (session: Session) => Promise<T>): Promise<T> {
-    const session = new Session(at);
-    try {
-      await session.open(database());
-      return await use(session);
-    } finally {
-      session.close();
-    }
-  }
   /** Resolves with the number of rows of the last statement. */
   const run = (at: HostAndPort, ...statements: readonly string[]): Promise<number> =>
-    inSession(at, async (session) => {
+    inSession(at, database(), async (session) => {
       for (const statement of statements) {
         const error = await session.query(statement);
         if (error !== undefined) throw new Error(textOf(error));
@@ -79,7 +70,7 @@ export function postgresRefusals(database: () => string): Refusals {
       `BEGIN READ WRITE; SET LOCAL synchronous_commit = local; ALTER ROLE ALL ${change}; COMMIT`,
     );
   const tryWrite = (at: HostAndPort): Promise<string | undefined> =>
-    inSession(at, async (session) => {
+    inSession(at, database(), async (session) => {
       const error = await session.query('DELETE FROM pg_description WHERE false');
       if (error !== undefined && errorField(error, 'C') !== READ_ONLY)
         throw new Error(textOf(error));

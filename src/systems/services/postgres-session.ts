@@ -13,6 +13,9 @@ const ANSWER_MS = 60_000;
 /** A row begins with the number of its columns and the size of the first. */
 const VALUE_OFFSET = 6;
 
+/** No commit of the harness waits for its flush, because a checkpoint follows the schema. */
+const OWN_SETTINGS = { application_name: OWN_NAME, synchronous_commit: 'off' };
+
 export const textOf = (error: Buffer): string =>
   `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
 
@@ -85,10 +88,9 @@ export class Session {
     return Promise.race([answer, this.#closed]);
   }
 
-  /** No commit of the harness waits for its flush, because a checkpoint follows the schema. */
-  async open(database: string, user = this.#user): Promise<void> {
+  async open(database: string, user = this.#user, settings: object = OWN_SETTINGS): Promise<void> {
     this.#answerTo = passwordAnswers(user, this.#password);
-    const parameters = { user, database, application_name: OWN_NAME, synchronous_commit: 'off' };
+    const parameters = { user, database, ...settings };
     const pairs = Object.entries(parameters).flat().join('\0');
     await this.#ask(framed('', `\0\x03\0\0${pairs}\0\0`));
   }
@@ -116,5 +118,19 @@ export class Session {
 
   close(): void {
     this.#socket.end(framed('X', ''));
+  }
+}
+
+export async function inSession<T>(
+  at: Login,
+  database: string,
+  use: (session: Session) => Promise<T>,
+): Promise<T> {
+  const session = new Session(at);
+  try {
+    await session.open(database);
+    return await use(session);
+  } finally {
+    session.close();
   }
 }

@@ -9,12 +9,19 @@ import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
 import { checkOptionsBy, type Rule } from '../../harness/world/programs/script-arguments.ts';
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword, type ServiceDescription } from './description.ts';
+import { POOLER, type PoolerOption, pgbouncer, pooledOrphanNoteOf } from './pgbouncer.ts';
 import { keptMigration, type Migration } from './postgres-migration.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
+import {
+  CLONE,
+  isSynchronous,
+  postgresReplication,
+  REPLICATION_SETTINGS,
+} from './postgres-replication.ts';
 import { runScript } from './postgres-script.ts';
-import { Session } from './postgres-session.ts';
+import { inSession } from './postgres-session.ts';
 import {
   type CommonServiceOptions,
   DATABASE_RULES,
@@ -33,6 +40,10 @@ export interface PostgresOptions extends CommonServiceOptions {
   readonly migrate?: Migration;
   /** SQL that runs once, after `migrate` and before the nodes start. It may be a plain dump of `pg_dump`. */
   readonly schema?: string;
+  /** The number of streaming replicas, up to 4. `readUrl` leads to them. They are asynchronous unless `settings` say otherwise. Default: 0. */
+  readonly replicas?: number;
+  /** Puts PgBouncer in front of the primary, so that `url` leads through it. It is a pool mode, or an object with settings of `pgbouncer.ini`. */
+  readonly pooler?: PoolerOption;
   /** Settings of `postgresql.conf`. */
   readonly settings?: Readonly<Record<string, string | number>>;
 }
@@ -56,13 +67,13 @@ if ! command -v initdb >/dev/null; then
 fi`;
 
 /** The server keeps only a hash of the password. Every client knows the method `password`, and the connection stays on this host. */
-const INSTALL = `${FIND}
+const installScript = (hasReplicas: boolean): string => `${FIND}
 if [ ! -e "$PGDATA" ]; then
   auth=trust
   [ -z "$UMPIRE_PASSWORD" ] || auth=password
   echo "$UMPIRE_PASSWORD" | initdb --no-sync --auth=$auth \${UMPIRE_PASSWORD:+--pwfile=/dev/stdin} \\
     --username=postgres --encoding=UTF8 --locale=C --wal-segsize=1 >/dev/null
-  echo "host all all all $auth" >>"$PGDATA/pg_hba.conf"
+  echo "host all all all $auth${hasReplicas ? '\nhost replication all all $auth' : ''}" >>"$PGDATA/pg_hba.conf"
 fi`;
 
 /** A role that the schema has made without a password could not log in otherwise. */
@@ -80,16 +91,11 @@ async function loadMigrated(at: Login, dump: string | undefined): Promise<void> 
   });
 }
 
-async function askKeepAliveMs(at: Login, database: string): Promise<number> {
-  const session = new Session(at);
-  try {
-    await session.open(database);
+const askKeepAliveMs = (at: Login, database: string): Promise<number> =>
+  inSession(at, database, async (session) => {
     await session.query('SHOW tcp_keepalives_idle');
     return 1000 * Number(session.value);
-  } finally {
-    session.close();
-  }
-}
+  });
 
 /** The details of an error have rows, and so does a failed statement of a dump. */
 const LOG_WITHOUT_ROWS = { log_error_verbosity: 'terse', log_min_error_statement: 'panic' };
@@ -108,7 +114,9 @@ function orphanNoteOf(orphans: readonly Orphan[], maxConnections: number): strin
  * After a kill, the pid in the lock file may belong to another process. SIGTERM becomes the fast shutdown that service managers use,
  * because the server would otherwise wait for all clients to leave.
  */
-const START = `${INSTALL}
+const startScript = (
+  hasReplicas: boolean,
+): string => `${installScript(hasReplicas)}${hasReplicas ? CLONE : ''}
 rm -f "$PGDATA/postmaster.pid"
 [ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec postgres -k '' "$@"
 postgres -k '' "$@" &
@@ -168,13 +176,20 @@ export function postgres(
     ...DATABASE_RULES,
     migrate: MIGRATION,
     schema: TEXT,
+    pooler: POOLER,
     settings: SETTINGS,
   });
-  const { image, migrate, schema = '', settings = {} } = options;
-  const all = { ...(mayStoreData() ? {} : LOG_WITHOUT_ROWS), ...settings };
+  const { image, migrate, schema = '', settings = {}, replicas = 0, pooler } = options;
+  const hasReplicas = replicas > 0;
+  const all = {
+    ...(mayStoreData() ? {} : LOG_WITHOUT_ROWS),
+    ...(hasReplicas && REPLICATION_SETTINGS),
+    ...settings,
+  };
   const flags = Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   let database = 'postgres';
   let migrated: { readonly dump: string; readonly version: string } | undefined;
+  const { failover, stall, ...refusals } = postgresRefusals(() => database);
   const empty: Omit<ServiceDescription, 'image'> = {
     port: 5432,
     protocol: postgresProtocol,
@@ -183,15 +198,24 @@ export function postgres(
     makePassword: randomPassword,
     removeSharedMemory: REMOVE_SHARED_MEMORY,
     keepAliveMs: (at) => askKeepAliveMs(at, database),
-    orphanNote: (orphans) => orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
-    refusals: postgresRefusals(() => database),
+    orphanNote: (orphans) =>
+      pooler
+        ? pooledOrphanNoteOf(orphans)
+        : orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
+    refusals: {
+      ...refusals,
+      // The read-only sessions would be those of the pooler, which no application can close.
+      ...(pooler === undefined && { failover }),
+      // This fault needs the setting for itself.
+      ...(!(hasReplicas && 'synchronous_standby_names' in settings) && { stall }),
+    },
     stepped: {
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
-      installScript: INSTALL,
+      installScript: installScript(hasReplicas),
       stopSignal: 'SIGINT',
     },
     program: ({ host, port, password = '' }: Login) => ({
-      command: ['sh', '-c', START, 'sh', ...flags, '-h', host, '-p', `${port}`],
+      command: ['sh', '-c', startScript(hasReplicas), 'sh', ...flags, '-h', host, '-p', `${port}`],
       environment: {
         PGDATA: `${image === undefined ? '.' : MOUNT}/data/main`,
         UMPIRE_PASSWORD: password,
@@ -205,6 +229,8 @@ export function postgres(
   };
   const described = describedService(options, {
     ...empty,
+    replication: hasReplicas ? postgresReplication(replicas, isSynchronous(settings)) : undefined,
+    pooler: pooler && pgbouncer(pooler, empty),
     dataVersion: () => migrated?.version,
     async prepare(at: Login) {
       if (migrate !== undefined) await loadMigrated(at, migrated?.dump);

@@ -28,7 +28,13 @@ export function authOf(
   return requirepass === '' ? [] : [`AUTH ${requirepass}`];
 }
 
-export function redisRefusals(requirepass?: string | number): Refusals {
+type Send = (at: HostAndPort, ...commands: readonly string[]) => Promise<string[]>;
+
+/** Both functions resolve with the lines of all replies. `run` rejects if one of them is an error. */
+export function redisCommands(requirepass?: string | number): {
+  readonly ask: Send;
+  readonly run: Send;
+} {
   const ask = async (at: HostAndPort, ...commands: readonly string[]): Promise<string[]> => {
     const all = [...authOf(at, requirepass), ...commands, 'QUIT', ''];
     const answer = await askText(at.host, at.port, all.join('\r\n'), SILENCE_MS);
@@ -41,6 +47,11 @@ export function redisRefusals(requirepass?: string | number): Refusals {
     if (error !== undefined) throw new Error(error);
     return lines;
   };
+  return { ask, run };
+}
+
+export function redisRefusals(requirepass?: string | number): Refusals {
+  const { ask, run } = redisCommands(requirepass);
   const trialFor = (at: HostAndPort, code: string) => async (): Promise<string | undefined> => {
     const error = errorIn(await ask(at, TRIAL));
     return error?.startsWith(code) === true ? error : undefined;

@@ -8,6 +8,7 @@ import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { redisProtocol } from './redis-protocol.ts';
 import { authOf, redisRefusals } from './redis-refusals.ts';
+import { redisReplication } from './redis-replication.ts';
 import {
   type CommonServiceOptions,
   DATABASE_RULES,
@@ -20,6 +21,8 @@ type Value = string | number;
 
 /** The options of `redis`. */
 export interface RedisOptions extends CommonServiceOptions {
+  /** The number of replicas, up to 4. `readUrl` leads to them. They are asynchronous. Default: 0. */
+  readonly replicas?: number;
   /**
    * Settings of `redis.conf`. A list gives its directive once for each value. By default each write is flushed before its reply, so that
    * no fault loses it.
@@ -86,7 +89,7 @@ $name-cli -s "$copy/socket" "$@"`;
  */
 export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('redis', options, { ...DATABASE_RULES, settings: DIRECTIVES });
-  const { image, settings: directives = {} } = options;
+  const { image, settings: directives = {}, replicas = 0 } = options;
   // If a directive has only one value, the server takes the last.
   const settings = Object.fromEntries(
     Object.entries(directives).map(([name, values]) => [name, [values].flat().at(-1)]),
@@ -102,6 +105,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
     protocol: redisProtocol,
     variable: 'REDIS_URL',
     refusals: redisRefusals(settings.requirepass),
+    replication: replicas > 0 ? redisReplication(replicas, settings.requirepass) : undefined,
     makePassword: () => (own === undefined && !hasOwnUsers ? randomPassword() : own || undefined),
     keepAliveMs: async () => 1000 * Number(settings['tcp-keepalive'] ?? 300) || undefined,
     durabilityNote: durabilityNoteOf(settings),
@@ -111,6 +115,11 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
         ...DURABLE,
         'protected-mode': 'no',
         requirepass,
+        // A stock primary waits 5 s for further replicas before it sends its data.
+        ...(replicas > 0 && {
+          masterauth: settings.requirepass ?? requirepass,
+          'repl-diskless-sync-delay': 0,
+        }),
         ...directives,
         bind: host,
         port,

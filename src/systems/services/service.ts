@@ -7,6 +7,7 @@ import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import type { QueryAnswer, Resume, ServiceEnd } from '../../harness/interfaces/used-services.ts';
 import {
   REFUSALS,
+  REPLICA_FAULTS,
   SERVICE_FAULTS,
   type ServiceFault,
   serviceFault,
@@ -19,20 +20,25 @@ import {
   whole,
 } from '../../harness/world/programs/script-arguments.ts';
 import { installationOf } from '../../harness/world/stepped/installation.ts';
-import { whyNoStepper } from '../../harness/world/stepped/stepper.ts';
+import { NOWHERE, whyNoStepper } from '../../harness/world/stepped/stepper.ts';
+import type { Cluster } from './cluster.ts';
 import { controlsOf, type SimulatedServer } from './controls.ts';
-import { type Login, readerOf, type ServiceDescription } from './description.ts';
+import { type Description, type Login, steppedOf } from './description.ts';
+import { startRealCluster } from './real-cluster.ts';
 import { startService } from './real-service.ts';
+import { simulateCluster } from './simulated-cluster.ts';
 
 /** How one node reaches a service. */
 export interface ServiceAccess {
   /** This, `host` and `port` lead through the node's own link, which has the faults. */
   readonly url: string;
+  /** It leads to a replica, through the same link. Without `replicas` it is `url`. */
+  readonly readUrl: string;
   readonly host: string;
   readonly port: number;
-  /** The random password of a real PostgreSQL or Redis server. `url` and `directUrl` contain it. */
+  /** The random password of a real PostgreSQL or Redis server. All URLs contain it. */
   readonly password: string | undefined;
-  /** Without a link, for code of the test that looks at the data. */
+  /** It leads to the primary without a link or a pooler, for code of the test that looks at the data. */
   readonly directUrl: string;
 }
 
@@ -59,13 +65,15 @@ export const SETTINGS: Rule = [
   'an object of strings and numbers',
   (value) => value?.constructor === Object && Object.values(value).every(isSetting),
 ];
-const DATABASE_FAULTS = [...SERVICE_FAULTS, ...REFUSALS];
+const DATABASE_FAULTS = [...SERVICE_FAULTS, ...REFUSALS, ...REPLICA_FAULTS];
 const someOf = (faults: readonly ServiceFault[]): Rule => [
   `a list of some of ${faults.join(', ')}`,
   (value) => Array.isArray(value) && value.every((one) => faults.includes(one)),
 ];
-export const DATABASE_RULES: Readonly<Record<keyof CommonServiceOptions, Rule>> = {
+const MOST_REPLICAS = 4;
+export const DATABASE_RULES: Readonly<Record<keyof CommonServiceOptions | 'replicas', Rule>> = {
   image: TEXT,
+  replicas: whole(0, MOST_REPLICAS),
   faults: someOf(DATABASE_FAULTS),
 };
 
@@ -95,22 +103,30 @@ export function service(options: ServiceOptions): UsedService<ServiceAccess, Sim
 
 export function describedService(
   { image, faults: asked }: CommonServiceOptions,
-  description: Omit<ServiceDescription, 'image'>,
+  description: Description,
 ): UsedService<ServiceAccess, SimulatedServer> {
-  const { port, program, urlOf, protocol, refusals } = description;
-  const possible = [...SERVICE_FAULTS, ...REFUSALS.filter((fault) => refusals?.[fault])];
+  const { port, program, urlOf, refusals, replication, pooler } = description;
+  const possible = [
+    ...SERVICE_FAULTS,
+    ...REFUSALS.filter((fault) => refusals?.[fault]),
+    ...(replication ? REPLICA_FAULTS : []),
+  ];
   const faults = asked ?? possible;
   checkArgument('faults of this service', faults, someOf(possible));
-  const stepped = description.stepped && {
-    ...description,
-    ...description.stepped,
-    reader: () => readerOf(protocol),
-  };
+  const isCluster = replication !== undefined || pooler !== undefined;
+  if (isCluster && image !== undefined) {
+    const option = replication ? 'replicas' : 'pooler';
+    throw new TypeError(
+      `\`${option}\` cannot be combined with \`image\`. Leave \`image\` out, and install the server on this host`,
+    );
+  }
+  const stepped = steppedOf(description);
   const whyNotSimulated = (): string | undefined => {
     if (image !== undefined) return 'an `image` cannot be simulated';
-    return stepped && whyNotStepped(stepped);
+    const ofPooler = pooler && steppedOf(pooler.describe(NOWHERE, []));
+    return (stepped && whyNotStepped(stepped)) ?? (ofPooler && whyNotStepped(ofPooler));
   };
-  const running = <Server extends ServiceProgram & Login>(server: Server) => {
+  const running = <Server extends ServiceProgram & Login & Partial<Cluster>>(server: Server) => {
     const { password } = server;
     const select = description.queries?.();
     let wasKilled = false;
@@ -124,7 +140,9 @@ export function describedService(
       accessOf(node: number): ServiceAccess {
         const { host, port } = server.linkOf(node);
         const url = urlOf({ host, port, password });
-        return { url, host, port, password, directUrl: urlOf(server) };
+        const readUrl = urlOf({ host, port, ...server.readAddressOf?.(node), password });
+        const directUrl = urlOf({ ...server, ...server.direct });
+        return { url, readUrl, host, port, password, directUrl };
       },
       change(...[change, done]: Parameters<ServiceProgram['change']>): void {
         wasKilled ||= change.action === 'kill' || change.action === 'power-loss';
@@ -134,6 +152,8 @@ export function describedService(
         const notes: ServiceEnd[] = [];
         const obstacle = description.orphanNote?.(server.orphans?.() ?? []);
         if (obstacle !== undefined) notes.push({ state: 'obstacle', text: obstacle });
+        const hint = server.hint?.();
+        if (hint !== undefined) notes.push({ state: 'hint', text: hint });
         const premise = wasKilled ? description.durabilityNote : undefined;
         if (premise !== undefined) notes.push({ state: 'premise', text: premise });
         return notes;
@@ -142,6 +162,7 @@ export function describedService(
   };
   return {
     variable: description.variable,
+    readVariable: replication?.readVariable,
     faults: (name) => faults.map((fault) => serviceFault(name, fault, refusals)),
     whyNotIn(world) {
       if (world === 'namespace' && image !== undefined)
@@ -151,18 +172,24 @@ export function describedService(
     async start(host, _, run) {
       if (run === undefined)
         throw new TypeError('it starts only in a run: put it into `uses` of defineSystem');
+      if (isCluster) return running(await startRealCluster(description, host, run));
       return running(await startService({ ...description, image }, host, run));
     },
     simulate(site, name) {
       const why = whyNotSimulated();
       if (why !== undefined) throw new Error(`${why}. A test file can run it with --world process`);
+      const simulated = (server: ServiceProgram & Partial<Cluster>) => {
+        const readUrl = urlOf(server.readAddressOf?.(1) ?? server);
+        const controls = (resume: Resume): SimulatedServer =>
+          controlsOf(server, { url: urlOf(server), readUrl }, site, resume);
+        return { ...running(server), controls };
+      };
+      if (isCluster) return simulateCluster(description, site, name, simulated);
       const server = stepped
         ? site.addServer?.(name, stepped)
         : site.addProgram?.(name, port, (host) => program({ host, port }));
       if (server === undefined) throw new TypeError('it is simulated only beside Node programs');
-      const controls = (resume: Resume): SimulatedServer =>
-        controlsOf(server, urlOf(server), site, resume);
-      return { ...running(server), controls };
+      return simulated(server);
     },
   };
 }

@@ -1,9 +1,11 @@
 /** Runs the Node program or the real server of a service on a simulated machine. The network itself has the faults of its links. */
 
+import { required } from '../../../base/assert.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type {
   HostAndPort,
+  MovableAddress,
   ServiceLink,
   ServiceProgram,
   SteppedProgram,
@@ -27,6 +29,8 @@ export class ProgramServiceSite extends SimulatedServiceSite {
   readonly #nodes: readonly Machine[];
   readonly #print: (name: string, line: string) => void;
   readonly #keptIn: (() => string) | undefined;
+  /** The machines of `addServer`, by their addresses. */
+  readonly #servers = new Map<string, Machine>();
   /** It runs the questions to real servers. */
   #operator: Guest | undefined;
 
@@ -96,6 +100,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     });
     const print = (line: string): void => this.#print(name, line);
     const server = new SteppedServer({ site, name, machine, program, print, keptIn: this.#keptIn });
+    this.#servers.set(machine.address, machine);
     machine.latencyUs = site.databaseLatencyUs;
     site.servers.add(server.version);
     const dataVersion = program.dataVersion?.();
@@ -149,41 +154,77 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     };
   }
 
-  #placeOf(
-    machine: Machine,
-    port: number,
-  ): Pick<ServiceProgram, 'host' | 'port' | 'linkOf' | 'users'> {
+  addAddress(servers: readonly ServiceProgram[]): MovableAddress {
     const { network } = this.#site;
+    const machines = servers.map((server) => this.#machineOf(server));
+    const [first] = servers as [ServiceProgram];
+    const host = this.newAddress();
+    let target = this.#machineOf(first);
+    const othersThan = (one: Machine): Machine[] => machines.filter((other) => other !== one);
+    const links = machines.map((one) => this.#link(one, othersThan(one)));
+    network.route(host, target);
     return {
-      host: machine.address,
-      port,
-      linkOf: (node) => this.#link(this.#nodes[node - 1] as Machine, machine, port),
-      users: (done) =>
-        done(
-          this.#nodes.flatMap((one, index) => (network.hasDialled(one, machine) ? index + 1 : [])),
-        ),
+      host,
+      port: first.port,
+      moveTo: (server) => {
+        target = this.#machineOf(server);
+        network.route(host, target);
+      },
+      setCut(isCut): void {
+        for (const link of links) link.setCut(isCut);
+      },
+      setDelay(delayMs): void {
+        for (const link of links) link.setDelay(delayMs);
+      },
+      roundTrip: (silenceMs, done) =>
+        this.#link(target, othersThan(target)).roundTrip(silenceMs, done),
     };
   }
 
-  #link(node: Machine, service: Machine, port: number): ServiceLink & HostAndPort {
-    const { network, queue } = this.#site;
-    const ways = [
-      [node.name, service.name],
-      [service.name, node.name],
-    ] as const;
+  linksTo(servers: readonly ServiceProgram[]): Pick<ServiceProgram, 'linkOf' | 'users'> {
+    const machines = servers.map((server) => this.#machineOf(server));
+    const [first] = servers as [ServiceProgram];
+    return this.#placeOf(this.#machineOf(first), first.port, machines);
+  }
+
+  #machineOf({ host }: HostAndPort): Machine {
+    return required(this.#servers.get(host), 'the machine of a server');
+  }
+
+  /** The links lead to all of `machines`. */
+  #placeOf(
+    machine: Machine,
+    port: number,
+    machines: readonly Machine[] = [machine],
+  ): Pick<ServiceProgram, 'host' | 'port' | 'linkOf' | 'users'> {
+    const { network } = this.#site;
+    const at = { host: machine.address, port };
+    const isUser = (node: Machine): boolean => machines.some((to) => network.hasDialled(node, to));
     return {
-      host: service.address,
-      port,
+      ...at,
+      linkOf: (node) => ({ ...at, ...this.#link(this.#nodes[node - 1] as Machine, machines) }),
+      users: (done) => done(this.#nodes.flatMap((one, index) => (isUser(one) ? index + 1 : []))),
+    };
+  }
+
+  #link(node: Machine, services: readonly Machine[]): ServiceLink {
+    const { network, queue } = this.#site;
+    const ways = (): (readonly [string, string])[] =>
+      services.flatMap(({ name }) => [[node.name, name] as const, [name, node.name] as const]);
+    return {
       setCut(isCut): void {
-        for (const [from, to] of ways) network[isCut ? 'cut' : 'join'](from, to);
+        for (const [from, to] of ways()) network[isCut ? 'cut' : 'join'](from, to);
       },
       setDelay(delayMs): void {
-        for (const [from, to] of ways) network.delay(from, to, delayMs * 1000);
+        for (const [from, to] of ways()) network.delay(from, to, delayMs * 1000);
       },
       breakConnections: (breaks) =>
-        network.breakConnections(node, (other) => other === service, breaks),
-      watchWrites: (watch) => network.watchWrites(node, service, watch),
+        network.breakConnections(node, (other) => services.includes(other), breaks),
+      watchWrites(watch): void {
+        for (const service of services) network.watchWrites(node, service, watch);
+      },
       roundTrip(silenceMs, done): void {
+        const service = services[0] as Machine;
         const [sentUs, limitUs] = [queue.nowUs, silenceMs * 500];
         network.ping(node, service, limitUs, (isThere) =>
           network.ping(service, node, limitUs, (isBack) =>

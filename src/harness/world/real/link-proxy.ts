@@ -74,8 +74,8 @@ export class LinkProxy {
   #isUsed = false;
   readonly #probeBytes: Uint8Array;
   readonly #server: Server;
-  readonly #targetHost: string;
-  readonly #targetPort: number;
+  #targetHost: string;
+  #targetPort: number;
   readonly #announces: boolean;
   readonly #cut = new Set<Direction>();
   readonly #delaysMs: Record<Direction, number> = { forward: 0, backward: 0 };
@@ -134,6 +134,12 @@ export class LinkProxy {
         opened(address.port);
       });
     });
+  }
+
+  /** New connections go to this target. */
+  retarget(host: string, port: number): void {
+    this.#targetHost = host;
+    this.#targetPort = port;
   }
 
   /** Refuses new connections until `accept`, as a target that is down would. */

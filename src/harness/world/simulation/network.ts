@@ -150,6 +150,11 @@ export class Network {
     this.#machines.set(machine.address, machine);
   }
 
+  /** New connections to this further address reach the machine. */
+  route(address: string, machine: Machine): void {
+    this.#machines.set(address, machine);
+  }
+
   cut(from: string, to: string): void {
     this.#cuts.add(linkName(from, to));
   }

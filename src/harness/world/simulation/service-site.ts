@@ -92,9 +92,13 @@ export class SimulatedServiceSite implements ServiceSite {
     });
   };
 
-  protected plugIn(name: string, narration?: Narration): Machine {
+  protected newAddress(): string {
     const number = ++this.#count;
-    const address = `127.200.${number >> 8}.${number & 0xff}`;
+    return `127.200.${number >> 8}.${number & 0xff}`;
+  }
+
+  protected plugIn(name: string, narration?: Narration): Machine {
+    const address = this.newAddress();
     const machine: Machine = { name, address, isPowered: true, listeners: new Map(), narration };
     this.#stage.network.addMachine(machine);
     return machine;

@@ -9,7 +9,7 @@ import { StreamParser } from '../../../../src/harness/messages/wire-tap/stream-p
 import { LinkProxy } from '../../../../src/harness/world/real/link-proxy.ts';
 import { MOST_REQUESTS, readerOf } from '../../../../src/systems/services/description.ts';
 import { postgresProtocol } from '../../../../src/systems/services/postgres-protocol.ts';
-import { follower } from '../../../../src/systems/services/real-service.ts';
+import { follower } from '../../../../src/systems/services/real-links.ts';
 import { redisProtocol } from '../../../../src/systems/services/redis-protocol.ts';
 
 beforeEach(() => void vi.stubEnv('CI', ''));

@@ -1,0 +1,59 @@
+/** The steps of the faults that need a service with replicas. */
+import { required } from '../../base/assert.ts';
+import { now, until } from '../../base/task.ts';
+import type { FaultContext, FaultSteps } from '../interfaces/fault-kind.ts';
+import type { Replicas, ServiceTarget } from '../interfaces/service-program.ts';
+import { SERVICE_START_MS } from './own-steps.ts';
+
+interface Scene extends FaultContext {
+  readonly name: string;
+  readonly service: ServiceTarget;
+}
+
+/** The probe of a slow link waits this much longer than its round trip should take. */
+const SPARE_MS = 1000;
+
+export function lagSteps({ name, service, params }: Scene): FaultSteps {
+  const { link } = required(service.replicas, 'the replicas of the service');
+  const delayMs = Number(params.delayMs);
+  return {
+    evidence: `the replicas of ${name} get each change ${delayMs} ms late`,
+    start: () => now(link.setDelay(delayMs)),
+    heal: () => now(link.setDelay(0)),
+    *verify() {
+      const tripMs = yield* until<number>((done) => link.roundTrip(2 * delayMs + SPARE_MS, done));
+      if (tripMs === Infinity) throw new Error('the link of the replicas is silent');
+      return tripMs >= delayMs;
+    },
+  };
+}
+
+export function promotionSteps({ name, service, params, nodes }: Scene): FaultSteps {
+  const replicas = required(service.replicas, 'the replicas of the service');
+  const steps: FaultSteps = {
+    evidence: '',
+    restartsService: true,
+    timeoutMs: SERVICE_START_MS,
+    *start() {
+      const done = yield* replicas.promote(Number(params.lagMs), nodes);
+      if (steps.isMissed !== true) steps.evidence = `${name} ${done}`;
+    },
+    heal: () => replicas.rejoin(),
+    *verify() {
+      const { hasPrimary, areAllFollowing } = yield* replicas.roles();
+      if (!hasPrimary) throw new Error(`${name} has no primary`);
+      return !areAllFollowing;
+    },
+  };
+  return steps;
+}
+
+/** A fault of the server is over when its replicas are up to date. Otherwise a final read could take a late write for a lost one. */
+export function withCatchUp(steps: FaultSteps, replicas: Replicas): FaultSteps {
+  const { heal } = steps;
+  steps.heal = function* () {
+    if (heal !== undefined) yield* heal();
+    yield* replicas.catchUp();
+  };
+  return steps;
+}
