@@ -199,6 +199,7 @@ export interface CommandDefinition<Port extends string = string, Uses = object> 
   /**
    * A line of shell, or a program with its arguments. Each node runs it in the folder of the test file, with the variables `PORT` and
    * `HOST`. The first PostgreSQL server of `uses` is in `DATABASE_URL`, and the first Redis server in `REDIS_URL`.
+   * Their replicas are in `DATABASE_READ_URL` and `REDIS_READ_URL`.
    */
   readonly command: string | readonly string[];
   /** Default: `app`. */

@@ -22,7 +22,7 @@ const set = (name, db, path, readPath = path) =>
   defineWorkload(systemOn(db), {
     name,
     pauseMs: 100,
-    settleMs: 5000,
+    settleMs: 1000,
     draw: (_, value) => ({ f: 'add', value }),
     final: [{ f: 'read' }],
     operations: {
@@ -36,7 +36,6 @@ export const workloads = [
   defineWorkload(systemOn(postgres({ schema, settings, replicas })), {
     name: 'stale-read',
     pauseMs: 100,
-    settleMs: 5000,
     draw: (random, value) => (random.chance(300) ? { f: 'write', key: 1, value } : { f: 'read', key: 1 }),
     operations: {
       write: async (node, { value }) => void (await call(node, 'POST', `register/${value}`)),
