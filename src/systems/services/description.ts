@@ -39,6 +39,8 @@ export type Protocol = (listener: Listener) => readonly [requests: Parser, repli
 /** What a server says about its role. Positions count the bytes of the log of changes. */
 export interface ReplicationStatus {
   readonly role: 'primary' | 'following' | 'disconnected';
+  /** Present if positions may begin again after a restart. They are comparable only if this is equal. */
+  readonly history?: string;
   readonly received: number;
   /** Reads see the changes up to here. */
   readonly applied: number;

@@ -21,7 +21,7 @@ export function redisReplication(replicas: number, requirepass?: string | number
       const lines = await run(at, 'INFO replication', 'INFO persistence');
       const info = Object.fromEntries(lines.map((line) => line.split(':')));
       const offset = Number(info.master_repl_offset);
-      return { role: roleIn(info), received: offset, applied: offset };
+      return { role: roleIn(info), history: info.master_replid, received: offset, applied: offset };
     },
     remedy: 'To keep a write, send WAIT after it, and acknowledge it only if a replica has it',
   };

@@ -26,6 +26,7 @@ export interface Addresses {
 const POLL_MS = 50;
 /** A paused server never answers. */
 const STATUS_MS = 2000;
+const POLLS_PER_GOAL = 100;
 const CATCH_UP_MS = 15_000;
 
 export function* operate<T>(server: ServiceProgram, run: (at: Login) => Promise<T>): Task<T> {
@@ -167,16 +168,19 @@ export class ReplicaSet {
   }
 
   *#awaitCatchUp(replica: Server): Task {
-    let goal: number | undefined;
-    const statusOf = (server: Server): Task<ReplicationStatus | undefined> =>
-      this.#statusOf(server);
-    const primary = (): Server => this.#primary;
-    yield* awaitThat(this.#timers, replica, function* () {
-      goal ??= (yield* statusOf(primary()))?.applied;
-      if (goal === undefined) return false;
-      const status = yield* statusOf(replica);
-      return status?.role === 'following' && status.applied >= goal;
-    });
+    yield* awaitThat(this.#timers, replica, () => this.#hasCaughtUp(replica));
+  }
+
+  /** The primary goes on writing, so the replica gets a moment to reach the position that the primary had before it. */
+  *#hasCaughtUp(replica: Server): Task<boolean> {
+    const goal = yield* this.#statusOf(this.#primary);
+    for (let polls = 0; goal !== undefined && polls < POLLS_PER_GOAL; polls++) {
+      const status = yield* this.#statusOf(replica);
+      if (status?.role !== 'following' || status.history !== goal.history) return false;
+      if (status.applied >= goal.applied) return true;
+      yield* sleep(this.#timers, POLL_MS);
+    }
+    return false;
   }
 
   *#mostAdvanced(): Task<Server> {

@@ -3,7 +3,7 @@
 import { messageOf } from '../../base/thrown.ts';
 import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
 import type { ServiceProgram, SteppedProgram } from '../../harness/interfaces/service-program.ts';
-import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import { NO_SERVICE, type UsedService } from '../../harness/interfaces/used-service.ts';
 import type { QueryAnswer, Resume, ServiceEnd } from '../../harness/interfaces/used-services.ts';
 import {
   REFUSALS,
@@ -20,7 +20,7 @@ import {
   whole,
 } from '../../harness/world/programs/script-arguments.ts';
 import { installationOf } from '../../harness/world/stepped/installation.ts';
-import { NOWHERE, whyNoStepper } from '../../harness/world/stepped/stepper.ts';
+import { whyNoStepper } from '../../harness/world/stepped/stepper.ts';
 import type { Cluster } from './cluster.ts';
 import { controlsOf, type SimulatedServer } from './controls.ts';
 import { type Description, type Login, steppedOf } from './description.ts';
@@ -123,7 +123,7 @@ export function describedService(
   const stepped = steppedOf(description);
   const whyNotSimulated = (): string | undefined => {
     if (image !== undefined) return 'an `image` cannot be simulated';
-    const ofPooler = pooler && steppedOf(pooler.describe(NOWHERE, []));
+    const ofPooler = pooler && steppedOf(pooler.describe(NO_SERVICE, []));
     return (stepped && whyNotStepped(stepped)) ?? (ofPooler && whyNotStepped(ofPooler));
   };
   const running = <Server extends ServiceProgram & Login & Partial<Cluster>>(server: Server) => {

@@ -40,7 +40,7 @@ const routes = {
   async 'POST members'(value) {
     if (!FIXED) return await cache.sadd('members', value);
     const [[error], [, replicas]] = await cache.pipeline().sadd('members', value).wait(1, 500).exec();
-    if (error || replicas !== 1) throw error ?? new Error('no replica has the write');
+    if (error || replicas < 1) throw error ?? new Error('no replica has the write');
   },
   'GET members': async () => (await cacheReplica.smembers('members')).map(Number),
 };
