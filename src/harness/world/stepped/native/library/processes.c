@@ -71,6 +71,7 @@ static void continueParent(void) {
 }
 
 void finishClone(ucontext_t *context) {
+  RESULT(context) ^= CLONE_RESULT_FLIP;
   long result = RESULT(context);
   if (result < 0) refuse("cannot start a thread or process (error %ld)", -result);
   if (result == 0) beginChild();

@@ -13,9 +13,12 @@
   ((context)->uc_mcontext.gregs[(int[]){ REG_RDI, REG_RSI, REG_RDX, REG_R10, REG_R8, REG_R9 }[index]])
 /* The size of the instruction that makes a system call, and the argument of `clone` that has the futex of the new thread. */
 enum { CALL_BYTES = 2, CLONE_FUTEX_ARGUMENT = 3 };
-/* syscall; ret; syscall; syscall */
-static const unsigned char GATE_CODE[] = { 0x0f, 0x05, 0xc3, 0x0f, 0x05, 0x0f, 0x05 };
-enum { CLONE_GATE_OFFSET = 3 };
+/*
+ * syscall; ret; syscall; xor rax, CLONE_RESULT_FLIP; syscall
+ * The result of `clone` is the number of the last call. Linux lets the calls 335 and 336 bypass seccomp, so a bit of it is flipped.
+ */
+static const unsigned char GATE_CODE[] = { 0x0f, 0x05, 0xc3, 0x0f, 0x05, 0x48, 0x35, 0, 0, 0, 0x10, 0x0f, 0x05 };
+enum { CLONE_GATE_OFFSET = 3, CLONE_RESULT_FLIP = 0x10000000 };
 #define SIGRETURN_CODE "movq $15, %rax; syscall"
 
 static inline long callAt(uintptr_t gate, long number, const long *words) {
@@ -47,7 +50,7 @@ static inline void writeCall(void *function, int number) {
 enum { CALL_BYTES = 4, CLONE_FUTEX_ARGUMENT = 4 };
 /* svc 0; ret; svc 0; svc 0 */
 static const uint32_t GATE_CODE[] = { 0xd4000001, 0xd65f03c0, 0xd4000001, 0xd4000001 };
-enum { CLONE_GATE_OFFSET = 8 };
+enum { CLONE_GATE_OFFSET = 8, CLONE_RESULT_FLIP = 0 };
 #define SIGRETURN_CODE "mov x8, 139; svc 0"
 
 static inline long callAt(uintptr_t gate, long number, const long *words) {

@@ -71,7 +71,7 @@ static void installFilter(void) {
   add(BPF_JMP | BPF_JEQ, FILTER_ARCH, 1, 0);
   add(BPF_RET, SECCOMP_RET_KILL_PROCESS, 0, 0);
   decideByPlace(GATE, CLONE_GATE + CALL_BYTES, SECCOMP_RET_ALLOW);
-  decideByPlace(GATE, CLONE_GATE + 2 * CALL_BYTES, SECCOMP_RET_TRAP);
+  decideByPlace(GATE, GATE + sizeof GATE_CODE, SECCOMP_RET_TRAP);
   allowLoader();
   /* `close` is harmless, except for Umpire's own descriptors. */
   load(offsetof(struct seccomp_data, nr));
@@ -92,7 +92,7 @@ static void installFilter(void) {
 /* The kernel restores the program's signal mask when this returns. So signals arrive right after the call, as they do in a real one. */
 static void handleCall(UNUSED int signal, siginfo_t *info, void *given) {
   ucontext_t *context = given;
-  if ((uintptr_t)PROGRAM_COUNTER(context) == CLONE_GATE + 2 * CALL_BYTES) return finishClone(context);
+  if ((uintptr_t)PROGRAM_COUNTER(context) == GATE + sizeof GATE_CODE) return finishClone(context);
   trapped = context;
   union word words[6];
   for (int at = 0; at < 6; at++) words[at].number = ARGUMENT(context, at);
