@@ -21,6 +21,8 @@ export interface SteppedSite extends Stage {
   /** Addresses by host name. */
   readonly hosts: ReadonlyMap<string, string>;
   readonly cleanups: Set<() => void>;
+  readonly hasTerminal: boolean;
+  readonly afterStep: (() => void) | undefined;
   fail(what: string, next: string): void;
   witness(who: string, kind: string, text?: string): void;
 }
@@ -41,8 +43,8 @@ export interface SteppedMachineOptions {
   /** What a user can do if the program cannot be simulated. */
   readonly advice: string;
   readonly reader?: () => ReadChunk;
-  /** Returns a file of DERIVED_FOLDER, by its path in there and that of the program that wants it. */
-  derive?(path: string, program: string): Uint8Array | undefined;
+  /** Returns a file of DERIVED_FOLDER, by its path in there and that of the program that wants it. A text ends the run. */
+  derive?(path: string, program: string): Uint8Array | string | undefined;
   print(line: string): void;
   /** Called unless the harness has killed the program. `wasAsked`: it has got the signal to stop. */
   onExit(ending: Ending, wasAsked: boolean): void;
@@ -83,7 +85,12 @@ export class SteppedMachine {
     this.#options = options;
     this.#prng = site.streams.stream(`server/${name}`);
     const hostname = machine.name.replace(/[^\w.-]/g, '-');
-    this.#stepper = new Stepper({ address: machine.address, hostname, visible });
+    this.#stepper = new Stepper({
+      address: machine.address,
+      hostname,
+      visible,
+      hasTerminal: site.hasTerminal,
+    });
     site.cleanups.add(this.close);
     this.folder = this.#stepper.folder;
     this.disk = new ServerDisk(this.folder);
@@ -136,6 +143,11 @@ export class SteppedMachine {
     const limit = this.#options.site.queue.after(graceMs * 1000, () => this.kill(() => {}));
     this.#awaitEnd(done, () => limit.cancel());
     if (this.isRunning) this.#order({ kind: 'signal', value: constants.signals[signal] });
+  }
+
+  /** Sends a signal to each process of the machine. */
+  signalAll(signal: NodeJS.Signals): void {
+    this.#order({ kind: 'signal-all', value: constants.signals[signal] });
   }
 
   /** Kills the program. Its unflushed writes may be lost. */
@@ -219,6 +231,7 @@ export class SteppedMachine {
       orders.push({ kind: 'until', value: epochUs + untilUs });
     }
     const records = this.#stepper.exchange(epochUs + queue.nowUs, orders);
+    this.#options.site.afterStep?.();
     const ahead = records.at(-2);
     if (ahead?.kind === 'ahead') {
       // The program took its input at once, and all other records belong to the time that it has reached.
@@ -264,7 +277,8 @@ export class SteppedMachine {
   #provide(paths: Buffer): void {
     const [path = '', program = ''] = `${paths}`.split('\0');
     const bytes = this.#options.derive?.(path, program);
-    if (bytes !== undefined) {
+    if (typeof bytes === 'string') this.#refuse(bytes);
+    else if (bytes !== undefined) {
       const file = join(this.folder, DERIVED_FOLDER, normalize(path));
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, bytes);

@@ -135,7 +135,7 @@ static bool runThread(struct slot *one) {
   __atomic_store_n(&one->hasTurn, 1, __ATOMIC_RELEASE);
   syscall(SYS_futex, &one->hasTurn, FUTEX_WAKE, 1, NULL);
   while (poll(ends, COUNT(ends), SLICE_MS) <= 0) {
-    waitedMs += SLICE_MS;
+    if (!memory.isAtTerminal) waitedMs += SLICE_MS;
     if (waitedMs > limitMs) failAsStuck(one->pid);
   }
   if (ends[2].revents) _exit(0);
@@ -216,14 +216,18 @@ static char **takeList(char **at) {
   return list;
 }
 
-/* `bytes` has four lists: the working directory, the command, the environment, and the entries that listings leave out. */
+static void copyList(char *to, char **list) {
+  for (; *list; list++) to = stpcpy(to, *list) + 1;
+  *to = 0;
+}
+
+/* `bytes` has five lists: the working directory, the command, the environment, `unlisted` and `keptVariables`. */
 static _Noreturn void execute(char *bytes, int pipeFd) {
   char *folder = *takeList(&bytes);
   char **command = takeList(&bytes);
   environ = takeList(&bytes);
-  char *end = memory.unlisted;
-  for (char **one = takeList(&bytes); *one; one++) end = stpcpy(end, *one) + 1;
-  *end = 0;
+  copyList(memory.unlisted, takeList(&bytes));
+  copyList(memory.keptVariables, takeList(&bytes));
   dup2(pipeFd > 0 ? pipeFd : silentInput[0], 0);
   dup2(pipeFd > 0 ? pipeFd : LOG_FD, 1);
   dup2(LOG_FD, 2);
@@ -301,8 +305,12 @@ static void serveOrder(struct record order, char *bytes) {
       return startProgram(order, bytes);
     case SIGNAL:
       return signalProgram(order.value);
+    case SIGNAL_ALL:
+      kill(-1, order.value);
+      EACH_SLOT(one) noteSignal(one->pid);
+      return;
     case PREPARE:
-      memory.isPreparing = order.value != 0;
+      memory.isUndisturbed = order.value != 0;
       return;
     case SET_CLOCK:
       memcpy(&memory.skew, bytes, sizeof memory.skew);
@@ -362,6 +370,9 @@ static void shareMemory(void) {
 int main(int count, char **words) {
   if (count < 4) return 64;
   limitMs = atoi(words[3]);
+  bool hasTerminal = fcntl(4, F_GETFD) >= 0;
+  keepAs(TERMINAL_IN_FD, hasTerminal ? 3 : open("/dev/null", O_RDONLY));
+  keepAs(TERMINAL_OUT_FD, hasTerminal ? 4 : open("/dev/null", O_WRONLY));
   enterSandbox(words + 4);
   shareMemory();
   beginConnections();
