@@ -11,7 +11,7 @@ const LOSS =
 const simulate = (workload: string, nemesis: string, environment = {}) =>
   runStack(
     FILE,
-    `--world simulation --nodes 2 --workload ${workload} --nemesis ${nemesis}`,
+    `--world simulation --shrink-budget 0 --nodes 2 --workload ${workload} --nemesis ${nemesis}`,
     environment,
   );
 
@@ -28,6 +28,17 @@ test.each([
   const fixed = await simulate(workload, nemesis, { FIXED: '1' });
   expect(fixed.output).toContain('✓ PASS');
   expect(fixed.run.readResult().reasons.join()).not.toMatch(/asynchronous|PgBouncer/);
+});
+
+test('a later failover is not named as the cause of a stale read', async () => {
+  const { output, verified } = await simulate('stale-read', 'db-lag,db-promote');
+  expect(
+    verified()
+      .map(({ kind }) => kind)
+      .slice(0, 2),
+  ).toEqual(['db-lag', 'db-promote']);
+  expect(output).toContain('Stale read');
+  expect(output).not.toMatch(LOSS);
 });
 
 test('two synchronous replicas survive promotions and crashes, and the run repeats', async () => {

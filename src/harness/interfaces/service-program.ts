@@ -62,7 +62,7 @@ export interface Replicas {
   /** Waits until the replicas have all that the primary has now. It gives up after a while, because another fault may be in the way. */
   catchUp(): Task;
   /** Cuts the replicas off for `lagMs`, kills the primary, and promotes a replica. Returns what it has done, for the report. */
-  promote(lagMs: number, nodes: readonly number[]): Task<string>;
+  promote(lagMs: number, nodes: readonly number[], nowNs: number): Task<string>;
   /** Starts the old primary as a replica. */
   rejoin(): Task;
   /** Asks the servers: is there a primary, and does each other server follow it? */

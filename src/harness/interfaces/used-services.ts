@@ -20,6 +20,8 @@ import type { MovableAddress, ServiceProgram, SteppedProgram } from './service-p
 export interface ServiceEnd {
   readonly state: 'failed' | 'restarting' | 'restarted' | 'obstacle' | 'hint' | 'premise';
   readonly text: string;
+  /** A hint explains no finding from before this time. */
+  readonly sinceNs?: number;
 }
 
 export type QueryAnswer = { readonly value: QueryResult } | { readonly error: unknown };

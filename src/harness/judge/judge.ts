@@ -263,7 +263,9 @@ export function judge(
       0,
       ...serviceEnds
         .filter(({ state }) => state !== 'premise' || verdict === 'pass')
-        .filter(({ state }) => state !== 'hint' || verdict === 'violation')
+        .filter(
+          (end) => end.state !== 'hint' || (verdict === 'violation' && mayExplain(end, checks)),
+        )
         .map(({ text }) => text),
     ),
     checks,
@@ -273,6 +275,10 @@ export function judge(
     evidence,
     checkMs,
   };
+}
+
+function mayExplain({ sinceNs = 0 }: ServiceEnd, checks: readonly CheckResult[]): boolean {
+  return violationsIn(checks).some(({ anomaly }) => (anomaly?.time ?? Infinity) >= sinceNs);
 }
 
 export const INTERRUPTED = 'The run was interrupted before its end.';

@@ -3,11 +3,13 @@ import { required } from '../../base/assert.ts';
 import { now, until } from '../../base/task.ts';
 import type { FaultContext, FaultSteps } from '../interfaces/fault-kind.ts';
 import type { Replicas, ServiceTarget } from '../interfaces/service-program.ts';
+import type { World } from '../interfaces/world.ts';
 import { SERVICE_START_MS } from './own-steps.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;
   readonly service: ServiceTarget;
+  readonly world: World;
 }
 
 /** The probe of a slow link waits this much longer than its round trip should take. */
@@ -28,14 +30,14 @@ export function lagSteps({ name, service, params }: Scene): FaultSteps {
   };
 }
 
-export function promotionSteps({ name, service, params, nodes }: Scene): FaultSteps {
+export function promotionSteps({ name, service, params, nodes, world }: Scene): FaultSteps {
   const replicas = required(service.replicas, 'the replicas of the service');
   const steps: FaultSteps = {
     evidence: '',
     restartsService: true,
     timeoutMs: SERVICE_START_MS,
     *start() {
-      const done = yield* replicas.promote(Number(params.lagMs), nodes);
+      const done = yield* replicas.promote(Number(params.lagMs), nodes, world.nowNs());
       if (steps.isMissed !== true) steps.evidence = `${name} ${done}`;
     },
     heal: () => replicas.rejoin(),

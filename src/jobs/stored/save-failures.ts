@@ -110,7 +110,8 @@ function withObstacles(
   run: FinishedRun | undefined,
 ): typeof explanation {
   const obstacles = (run?.recording.serviceEnds ?? []).filter(
-    ({ state }) => state === 'obstacle' || state === 'hint',
+    ({ state, text }) =>
+      state === 'obstacle' || (state === 'hint' && run?.result.reasons.includes(text)),
   );
   if (obstacles.length === 0) return explanation;
   const parts = [explanation.detail ?? [], obstacles.map(({ text }) => text)].flat();

@@ -12,6 +12,7 @@ import type {
   ServiceChange,
   ServiceProgram,
 } from '../../harness/interfaces/service-program.ts';
+import type { ServiceEnd } from '../../harness/interfaces/used-services.ts';
 import type { Description, Login, Replication } from './description.ts';
 import { operate, ReplicaSet, type Server } from './replica-set.ts';
 
@@ -43,11 +44,13 @@ export interface ClusterSite extends Timers {
   linkNodes(entrances: Entrances, front: Description): Task<NodeLinks>;
 }
 
+type Hint = Pick<ServiceEnd, 'text' | 'sinceNs'>;
+
 export interface Cluster extends ServiceProgram, Login, Pick<NodeLinks, 'readAddressOf'> {
   /** It leads to the present primary, without a link or the pooler. */
   readonly direct: HostAndPort;
   /** The fact that most likely explains a violation. */
-  hint(): string | undefined;
+  hint(): Hint | undefined;
 }
 
 const SET_UP_MS = 120_000;
@@ -107,8 +110,8 @@ export function* startCluster(
   const replicas: Replicas | undefined = set && {
     link,
     catchUp: () => set.catchUp(),
-    *promote(lagMs, nodes) {
-      const done = yield* set.promote(lagMs, losses.during(nodes));
+    *promote(lagMs, nodes, nowNs) {
+      const done = yield* set.promote(lagMs, losses.during(nodes, nowNs));
       yield* accept();
       return done;
     },
@@ -138,7 +141,9 @@ export function* startCluster(
     operate: (run, done) => primary().operate?.(run, done),
     orphans: () => [links, ...servers].flatMap((one) => one.orphans?.() ?? []),
     failure: () => servers.map(failureOf).find((text) => text !== undefined),
-    hint: () => losses.hint(name, replication?.remedy) ?? pooler?.hint,
+    hint: () =>
+      losses.hint(name, replication?.remedy) ??
+      (pooler?.hint === undefined ? undefined : { text: pooler.hint }),
   };
 }
 
@@ -182,6 +187,8 @@ class Losses {
   readonly #watches = new Map<number, WriteWatch>();
   #isCounting = false;
   #count = 0;
+  /** The start of the first failover that has lost a write. */
+  #sinceNs = 0;
 
   constructor(links: NodeLinks) {
     this.#links = links;
@@ -197,7 +204,8 @@ class Losses {
   }
 
   /** Counts until the returned function is called. */
-  during(nodes: readonly number[]): () => void {
+  during(nodes: readonly number[], nowNs: number): () => void {
+    if (this.#count === 0) this.#sinceNs = nowNs;
     for (const node of nodes) if (!this.#watches.has(node)) this.watch(node, () => false);
     this.#isCounting = true;
     return () => {
@@ -205,8 +213,9 @@ class Losses {
     };
   }
 
-  hint(name: string, remedy: string | undefined): string | undefined {
+  hint(name: string, remedy: string | undefined): Hint | undefined {
     if (this.#count === 0 || remedy === undefined) return undefined;
-    return `lost about ${counted(this.#count, 'acknowledged write')} in a failover, because its replication is asynchronous: the promoted replica had not received them. ${remedy}. If you accept such a loss, use --without ${name}-promote`;
+    const text = `lost about ${counted(this.#count, 'acknowledged write')} in a failover, because its replication is asynchronous: the promoted replica had not received them. ${remedy}. If you accept such a loss, use --without ${name}-promote`;
+    return { text, sinceNs: this.#sinceNs };
   }
 }

@@ -153,7 +153,7 @@ export function describedService(
         const obstacle = description.orphanNote?.(server.orphans?.() ?? []);
         if (obstacle !== undefined) notes.push({ state: 'obstacle', text: obstacle });
         const hint = server.hint?.();
-        if (hint !== undefined) notes.push({ state: 'hint', text: hint });
+        if (hint !== undefined) notes.push({ state: 'hint', ...hint });
         const premise = wasKilled ? description.durabilityNote : undefined;
         if (premise !== undefined) notes.push({ state: 'premise', text: premise });
         return notes;

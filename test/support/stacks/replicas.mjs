@@ -39,8 +39,9 @@ const routes = {
   'GET list': async () => (await column(primary, 'SELECT value FROM list'))[0],
   async 'POST members'(value) {
     if (!FIXED) return await cache.sadd('members', value);
-    const [[error], [, replicas]] = await cache.pipeline().sadd('members', value).wait(1, 500).exec();
-    if (error || replicas < 1) throw error ?? new Error('no replica has the write');
+    const replies = await cache.pipeline().sadd('members', value).wait(1, 500).exec();
+    for (const [error] of replies) if (error) throw error;
+    if (replies[1][1] === 0) throw new Error('no replica has the write');
   },
   'GET members': async () => (await cacheReplica.smembers('members')).map(Number),
 };
