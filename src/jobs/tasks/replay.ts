@@ -100,15 +100,18 @@ async function replayInSimulation(
   const { progress, signal } = context;
   const missed = context.testbed.traits?.simulationMisses?.(plan);
   if (missed !== undefined) progress.line(missed);
-  const run = await carryOut(plan, 'simulation', context);
+  const usesPdb = context.debug?.debugging.usesPdb === true;
+  const finished = await carryOut(plan, 'simulation', context);
+  // No other run has the trace of one with pdb.
+  const run = usesPdb ? { ...finished, result: { ...finished.result, traceHash: null } } : finished;
   const saved = summarizeRun(directory, run, context, drawn?.argumentsFor);
   const summary = { ...saved, reasons: saved.reasons.concat(otherVersion ?? []) };
   const { traceHash } = run.result;
   if (earlier?.world !== 'simulation' || earlier.traceHash === null || signal.aborted)
     return summary;
-  if (context.debug?.debugging.usesPdb === true) {
+  if (usesPdb) {
     progress.line(
-      'pdb runs inside of the program, so after the stop this run may differ from the stored one',
+      'pdb runs inside of the program, so from that time on this run may differ from the stored one',
     );
     return summary;
   }

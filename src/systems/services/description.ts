@@ -80,7 +80,7 @@ export interface ServiceDescription
     'port' | 'program' | 'ping' | 'prepare' | 'dataVersion' | 'openScript'
   > {
   readonly image: string | undefined;
-  /** Present for a real server that can run on the simulated clock. Any other service is simulated as a Node program. */
+  /** Present for a real server that can run on the simulated clock. Any other service is simulated as a node is. */
   readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
   readonly protocol?: Protocol;
   readonly refusals?: Refusals;
@@ -111,7 +111,7 @@ trap 'stop >/dev/null 2>&1 || :; rm -rf "$copy"' EXIT
 trap exit HUP INT TERM
 cp -R "$(dirname "$0")/data" "$copy/data"`;
 
-/** Undefined for a service that is simulated as a Node program. */
+/** Undefined for a user's own service. */
 export function steppedOf(description: Description): SteppedProgram | undefined {
   const { stepped, protocol } = description;
   return stepped && { ...description, ...stepped, reader: () => readerOf(protocol) };

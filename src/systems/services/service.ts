@@ -78,7 +78,7 @@ export const DATABASE_RULES: Readonly<Record<keyof CommonServiceOptions | 'repli
 };
 
 /**
- * Any program beside the system under test. A Node program also runs in the simulation. Its `url` begins with `http://`.
+ * Any program beside the system under test. It also runs in the simulation. Its `url` begins with `http://`.
  *
  * @example
  * ```ts

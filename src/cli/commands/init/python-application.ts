@@ -55,6 +55,8 @@ export function pythonSources(root: string): PythonSource[] {
       .filter(({ entry }) => entry.isDirectory() && IDENTIFIER.test(entry.name))
       .filter(({ entry }) => !NOT_THE_APPLICATION.test(entry.name))
       .filter(({ path }) => isReadable(join(root, path)) && !isVirtualEnvironment(join(root, path)))
+      // Such a folder is a project of its own, with other dependencies and other names of modules.
+      .filter(({ path }) => !existsSync(join(root, path, 'pyproject.toml')))
       .map(({ path }) => `${path}/`);
   }
   return sources;

@@ -146,8 +146,8 @@ class SteppedHost implements ProgramHost {
       if (isOpen) this.#site.queue.after(0, () => done(errors));
       isOpen = false;
     };
-    if (!this.isRunning()) return void respond();
-    this.#site.queue.after(withinMs * 1000, respond);
+    this.#site.queue.after(this.isRunning() ? withinMs * 1000 : 0, respond);
+    if (!this.isRunning()) return;
     this.#stepped.readClock((us) => respond({ wallOffsetMs: us / 1000, monotonicDriftMs: 0 }));
   }
 

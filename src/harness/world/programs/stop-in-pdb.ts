@@ -15,11 +15,15 @@ export function stopInPdb(
   const request = (): void => {
     // The nodes start after their services.
     if (hosts.size === 0) return void site.queue.after(1000, request);
+    const modules = [...site.sources.keys()].filter((file) => file.endsWith('.py'));
+    const hasOnlyPackages =
+      modules.some((file) => file.includes('-packages/')) &&
+      modules.every((file) => /\/lib\w*\/python/.test(file));
     const stops = [...hosts]
       .filter(([node]) => node === (wanted ?? node))
       .flatMap(([node, host]) => {
         const title = `stopped in node ${node}, at its first line from ${formatTime(time)} on`;
-        return host.stopInPdb?.({ title, place }) ?? [];
+        return host.stopInPdb?.({ title, place, hasOnlyPackages }) ?? [];
       });
     site.afterStep = () => {
       if (!stops.some(({ hasStopped }) => hasStopped)) return;

@@ -129,7 +129,10 @@ export class MachineConnection implements SocketOwner {
 
   received(bytes: Uint8Array): void {
     // The kernel responds to bytes for a closed socket with a reset.
-    if (this.#ownEnding === 'close') return void this.#socket.reset();
+    if (this.#ownEnding === 'close') {
+      this.#socket.reset();
+      return;
+    }
     this.#read?.(bytes, true);
     this.#input = this.#input.length === 0 ? bytes : Buffer.concat([this.#input, bytes]);
     this.#onOrders();

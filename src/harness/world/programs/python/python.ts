@@ -48,6 +48,8 @@ export function installPythonModules({ folder }: SteppedMachine): void {
 export interface PdbRequest {
   /** Printed at the stop. */
   readonly title: string;
+  /** The application is installed as a package, so a line of any package counts. */
+  readonly hasOnlyPackages: boolean;
   /** The line at which it should stop, if that runs now. */
   readonly place?: Pick<SourceLines, 'file' | 'line'> | undefined;
 }

@@ -43,7 +43,7 @@ class Debugger(pdb.Pdb):
     do_q = do_exit = do_EOF = do_quit
 
 
-def is_of_user(file):
+def is_own(file):
     return not file.startswith(NOT_OF_USER) and '-packages/' not in file and '/bin/' not in file
 
 
@@ -84,6 +84,10 @@ def arm(request_path):
         request = json.load(file)
     place = request.get('place')
     place_end = time.monotonic() + PLACE_SECONDS if place else 0
+    is_installed = request['hasOnlyPackages'] and not is_own(getattr(sys.modules['__main__'], '__file__', '<string>'))
+
+    def is_of_user(file):
+        return '-packages/' in file if is_installed else is_own(file)
 
     def trace(frame, event, _argument):
         file = frame.f_code.co_filename

@@ -124,3 +124,10 @@ test.each<[Files, string]>([
 ])('%j is refused', async (files, name) => {
   await expect(written({ ...FLASK, ...files })).rejects.toThrow(`${name} cannot be read`);
 });
+
+test('an application in a project of its own is not taken for that of the folder above', async () => {
+  const inner = { 'backend/pyproject.toml': '', 'backend/app/main.py': 'app = FastAPI()' };
+  await expect(written({ 'pyproject.toml': '', ...inner }, 'pyproject.toml')).rejects.toThrow(
+    'No application of Django, Flask or FastAPI was found',
+  );
+});
