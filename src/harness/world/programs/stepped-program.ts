@@ -32,6 +32,8 @@ export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeP
     HOME,
     TMPDIR: HOME,
     NODE_COMPILE_CACHE: undefined,
+    // Otherwise `npm start` asks the registry for a newer npm, which ends the run.
+    npm_config_update_notifier: 'false',
     ...environment,
   });
   return {
