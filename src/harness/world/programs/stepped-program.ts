@@ -68,6 +68,8 @@ export function machineFor(
   options: Pick<SteppedMachineOptions, 'name' | 'machine' | 'print' | 'onExit'>,
 ): SteppedMachine {
   const derive = (path: string, program: string): Uint8Array | string | undefined => {
+    // Python before 3.8 lacks PYTHONPYCACHEPREFIX, so it always looks there. It compiles its modules in the run.
+    if (/\.cpython-3[0-7]\./.test(path)) return undefined;
     if (path.includes(`/${PYTHON_CACHE}/`)) return IGNORES_VARIABLES;
     const module = moduleAt(path, program);
     if (module === undefined) return undefined;
