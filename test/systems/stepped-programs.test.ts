@@ -37,6 +37,23 @@ print(os.getpid(), threading.get_ident(), os.stat(__file__).st_mtime, glob.glob(
   expect(await run('2')).not.toEqual(first);
 });
 
+test('further files and another path do not change the addresses in a server', async () => {
+  const source = `import socket
+server = socket.create_server(('127.0.0.1', 0))
+socket.create_connection(server.getsockname())
+server.accept()
+print([id(one) for one in [object() for _ in range(5)]])`;
+  const run = async (name: string, others: string[]) => {
+    const cwd = join(newFolder(), name);
+    mkdirSync(cwd);
+    for (const file of ['server.py', ...others]) writeFileSync(join(cwd, file), source);
+    return (await runStepped({ command: [PYTHON, '-c', 'import server'], cwd })).lines;
+  };
+  const first = await run('short', []);
+  expect(first).toEqual([expect.stringMatching(/^\[\d+, /)]);
+  expect(await run('a-much-longer-name-of-the-folder', ['notes.txt', 'run.log'])).toEqual(first);
+});
+
 test('the C library gets no real time, and more than 335 processes can start', async () => {
   const program = compiled(`#include <stdio.h>
     #include <sys/wait.h>
@@ -76,7 +93,7 @@ test.each([
   ['is found without a lock', 'contextlib.nullcontext()', true],
   ['does not happen with a lock', 'threading.Lock()', false],
 ])('a lost update between threads that never wait %s', async (_, lock, isLost) => {
-  const source = `import contextlib, os, select, threading
+  const source = `import contextlib, socket, threading
 total, lock = 0, ${lock}
 def add():
     global total
@@ -85,7 +102,8 @@ def add():
             before = total
             str([before] * 3)
             total = before + 1
-select.select([os.pipe()[0]], [], [], 0.001)
+server = socket.create_server(('127.0.0.1', 0))
+socket.create_connection(server.getsockname())
 threads = [threading.Thread(target=add) for _ in range(8)]
 for thread in threads: thread.start()
 for thread in threads: thread.join()

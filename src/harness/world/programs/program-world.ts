@@ -359,9 +359,13 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   }
 
   #fingerprint(): Fingerprint {
-    const { hash, sources, servers, pythons } = this.#site;
+    const { hash, sources, servers, pythons, projectFolder } = this.#site;
     const Python = this.#computers.map(({ machine }) => pythons.get(machine)).find(Boolean);
-    const environment = { ...versionsOf(sources, servers), ...(Python && { Python }) };
+    const environment = {
+      ...versionsOf(sources, servers),
+      ...(Python && { Python }),
+      ...(projectFolder && { 'the path or the file names of the project': projectFolder }),
+    };
     return { traceHash: hash.hex(), environment };
   }
 

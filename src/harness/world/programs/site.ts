@@ -65,6 +65,8 @@ export class Site extends Stage implements Surroundings {
   readonly servers: Set<string> = new Set();
   /** The interpreter of each machine on which Python has run. */
   readonly pythons = new Map<Machine, string>();
+  /** Set if a stepped program of the user has run. It is a digest of the path and the names in its folder. */
+  projectFolder: string | undefined;
   /** Stepped programs may use the terminal, for a debugger. */
   hasTerminal = false;
   /** Called after each step of a stepped machine. */

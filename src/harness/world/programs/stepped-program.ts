@@ -1,5 +1,6 @@
 /** Runs a user's program that is not a Node.js program on a stepped machine. */
-import { existsSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import process from 'node:process';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
@@ -25,6 +26,16 @@ const ADVICE = 'Use real nodes, with --world process.';
 function resultsFolder(): string[] {
   const folder = join(process.cwd(), 'store');
   return existsSync(join(folder, '__init__.py')) ? [] : [folder];
+}
+
+/** These can change the addresses of the objects that a program makes at its start, and so in rare cases its run. */
+function digestOfFolder(folder: string): string {
+  const names = existsSync(folder) ? readdirSync(folder).sort() : [];
+  const listed = names.filter((name) => name !== PYTHON_CACHE && name !== 'store');
+  return createHash('sha256')
+    .update([folder, ...listed].join('/'))
+    .digest('hex')
+    .slice(0, 12);
 }
 
 export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeProgram): Launch {
@@ -88,6 +99,7 @@ export function machineFor(
       derive,
     });
     installPythonModules(machine);
+    if (first.cwd !== undefined) site.projectFolder ??= digestOfFolder(first.cwd);
     return machine;
   } catch (error) {
     throw notSimulated(first, messageOf(error));

@@ -74,11 +74,17 @@ _Noreturn void refuse(const char *format, ...) __attribute__((format(printf, 1, 
 /* preemption.c */
 int64_t randomMagnitude(int64_t least, int doublings);
 void beginProcess(void);
-void beginServing(void);
+void beginServing(bool isAccepting);
 void chooseInterruption(void);
+void countAllocation(size_t size);
 void countCall(bool isOfFile);
 long interrupt(void);
 void lagIfInterrupted(int64_t waitBeganUs);
+
+/* heap.c. Blocks of LARGE_BYTES or more may be hash tables, whose growth depends on addresses. So they are not counted. */
+enum { LARGE_BYTES = 256 };
+void pauseHeap(bool isPaused);
+void beginFreshHeap(void);
 
 /* clock.c */
 int64_t clockUs(void);

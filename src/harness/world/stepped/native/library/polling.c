@@ -36,7 +36,6 @@ static long pollUntil(struct pollfd *fds, nfds_t count, struct wait *wait) {
     long result = sys(SYS_ppoll, fds, count, &(struct timespec){ 0 }, NULL);
     if (result == 0 && !wait->hasWaited && wait->endUs > shared->nowUs) {
       for (nfds_t at = 0; at < count; at++) watch(fds[at].fd, fds[at].events, &ME->interest);
-      if (count > 0) beginServing();
     }
     if (result == 0) result = awaitChange(wait);
     if (result != 0) return endPolling(wait, result);
@@ -85,7 +84,6 @@ long doSelect(int count, fd_set *reads, fd_set *writes, fd_set *errors, int64_t 
       for (int at = 0; at < 3; at++) {
         if (sets[at]) watchSet(count, wanted[at], at == 1 ? POLLOUT : POLLIN);
       }
-      if (count > 0) beginServing();
     }
     if (result == 0) result = awaitChange(&wait);
     if (result > 0 || result == -ETIMEDOUT) return endPolling(&wait, result);
@@ -118,7 +116,6 @@ static void sortEvents(struct epoll_event *events, int count) {
 
 long doEpollWait(int instance, struct epoll_event *events, int most, int64_t endUs, const uint64_t *mask) {
   struct wait wait = { .endUs = endUs, .mask = mask };
-  beginServing();
   long result = 0;
   while (result == 0) {
     result = sys(SYS_epoll_pwait, instance, events, most, 0, NULL);

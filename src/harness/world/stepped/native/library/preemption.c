@@ -21,8 +21,9 @@ static int allocationsGiven = LONG_ALLOCATIONS;
 /* The most allocations that a thread has recently made between two waits. */
 static int usualAllocations;
 
-/* The process has waited for a descriptor. Its start is not interrupted, because its counts depend on where the program is installed. */
+/* The process has used a connection. Its start is not interrupted, because its counts depend on where the program is installed. */
 static bool isServing;
+static bool hasAccepted;
 static int lastThread;
 static int64_t concurrentUntilUs;
 
@@ -33,13 +34,16 @@ int64_t randomMagnitude(int64_t least, int doublings) {
 }
 
 void beginProcess(void) {
-  isServing = false;
+  isServing = hasAccepted = false;
   lastThread = usualAllocations = concurrentUntilUs = 0;
 }
 
-void beginServing(void) {
+/* A server often connects to its database in the middle of its start, so its first client begins another heap. */
+void beginServing(bool isAccepting) {
+  if (!isServing || (isAccepting && !hasAccepted)) beginFreshHeap();
   if (!isServing) allocationsGiven = allocationsLeft = LONG_ALLOCATIONS;
   isServing = true;
+  hasAccepted |= isAccepting;
 }
 
 static bool isThreaded(void) {
@@ -58,7 +62,9 @@ void chooseInterruption(void) {
   comparisonsLeft = callsLeft = 0;
   allocationsGiven = allocationsLeft = LONG_ALLOCATIONS;
   if (!isServing || shared->isUndisturbed) return;
-  usualAllocations = used > usualAllocations ? used : usualAllocations - usualAllocations / 32;
+  /* A power of two hardly ever changes if a count is slightly different. */
+  int rounded = 1 << (32 - __builtin_clz(used | 1));
+  if (isThreaded()) usualAllocations = rounded > usualAllocations ? rounded : usualAllocations - usualAllocations / 32;
   if (lastThread != 0 && lastThread != ME->tid) concurrentUntilUs = shared->nowUs + CONCURRENT_US;
   lastThread = ME->tid;
   /* A first process with one thread usually only starts others, or has nobody to race with. */
@@ -107,7 +113,6 @@ REPLACES int memcmp(const void *left, const void *right, size_t size) {
   return 0;
 }
 
-REPLACES void *malloc(size_t size) {
-  if (--allocationsLeft == 0) syscall(CALL_INTERRUPT);
-  return NEXT(malloc)(size);
+void countAllocation(size_t size) {
+  if (size < LARGE_BYTES && --allocationsLeft == 0) syscall(CALL_INTERRUPT);
 }

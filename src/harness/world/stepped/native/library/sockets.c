@@ -175,6 +175,7 @@ static void beginConnecting(int fd, struct socket *socket) {
   sys(SYS_setsockopt, fd, SOL_SOCKET, SO_SNDBUF, &(int){ SOCKET_BYTES }, sizeof(int));
   bool isLinked = sys(SYS_connect, fd, &exchange, sizeof exchange) == 0;
   if (!isLinked || sys(SYS_sendto, fd, filler, sizeof filler, MSG_DONTWAIT) != sizeof filler) refuse("has too many connections");
+  beginServing(false);
   socket->state = IS_CONNECTING;
   socket->isHeld = true;
   emit(CONNECT, idOf(socket), 0, &socket->peer, sizeof socket->peer);
@@ -216,6 +217,7 @@ long doAccept(int fd, struct sockaddr *address, socklen_t *size, int flags) {
     sys(SYS_setsockopt, accepted, SOL_SOCKET, SO_SNDBUF, &(int){ SOCKET_BYTES }, sizeof(int));
     reportTimers(socket);
   }
+  beginServing(true);
   if (address && socket) writeEndpoint(socket, socket->peer, address, size);
   else if (address) sys(SYS_getpeername, accepted, address, size);
   return accepted;

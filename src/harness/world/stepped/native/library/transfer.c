@@ -23,6 +23,7 @@ static long receive(int fd, struct msghdr *message, int flags) {
     struct msghdr attempt = *message;
     long result = sys(SYS_recvmsg, fd, &attempt, flags | MSG_DONTWAIT);
     if (result >= 0) *message = attempt;
+    if (result > 0) beginServing(false);
     if (result == 0 || result == -ECONNRESET) return takeError(fd, result);
     if (result == -EINVAL && socketOf(fd)) return -ENOTCONN;
     if (result != -EAGAIN) return result;

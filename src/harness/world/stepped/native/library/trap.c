@@ -97,6 +97,7 @@ static void handleCall(UNUSED int signal, siginfo_t *info, void *given) {
   union word words[6];
   for (int at = 0; at < 6; at++) words[at].number = ARGUMENT(context, at);
   long result = perform(info->si_syscall, words);
+  pauseHeap(info->si_syscall == SYS_getdents64 && result > 0);
   if (result == RESTART) PROGRAM_COUNTER(context) -= CALL_BYTES;
   else if (result != REDIRECTED) RESULT(context) = result;
 }
@@ -130,6 +131,7 @@ __attribute__((constructor)) static void begin(void) {
   findLoader();
   replaceKernelClock();
   installHandler();
+  pauseHeap(false);
   if (shared->hasFilter) finishExec();
   else installFilter();
   shared->hasFilter = true;
