@@ -117,6 +117,10 @@ test.each([
   ['os.mkfifo("pipe")', 'makes the system call mknodat, which Umpire does not know'],
   ['open("/usr/new-file", "w")', 'writes to /usr/new-file, a real file outside'],
   ['socket.create_connection(("127.100.9.9", 80))', 'connects to port 80 of 127.100.9.9, an'],
+  [
+    '__import__("ctypes").CDLL("libm.so.6", os.RTLD_DEEPBIND)',
+    'loads libm.so.6 with RTLD_DEEPBIND',
+  ],
   ['os.openpty()', 'opens the device /dev/ptmx'],
   ['socket.getaddrinfo("bank.example", 80)', 'looks up bank.example, a host outside'],
   ['socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 9))', 'sends a UDP datagram'],

@@ -1,4 +1,4 @@
-"""Lets `umpire replay --break-at` stop this process. Every simulated run loads it, so that a replay has the same objects in memory."""
+"""Every simulated Python loads this. It asks for addresses that repeat, and lets `umpire replay --break-at` stop the process."""
 import _signal
 import os
 import sys
@@ -28,6 +28,8 @@ def load_hidden_module():
         sys.path.append(FOLDER)
 
 
+# See native/library/heap.c.
+os.close(os.open(f'{os.path.dirname(FOLDER)}/heap', os.O_RDONLY))
 load_hidden_module()
 # Other programs ignore this signal by default.
 _signal.signal(_signal.SIGURG, check_request)

@@ -215,6 +215,7 @@ static long performOnMachine(long number, union word *words) {
     case IO_URING_SETUP:
     case SYS_copy_file_range:
     case SYS_pidfd_send_signal:
+    case SYS_pkey_alloc:
     case SYS_get_mempolicy: return -ENOSYS;
   }
   return NOT_LISTED;

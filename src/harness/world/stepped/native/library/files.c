@@ -89,6 +89,10 @@ long doOpen(int folder, const char *path, int flags, int mode) {
   if (!path) return -EFAULT;
   int output = outputAt(path);
   if (output >= 0) return sys(SYS_fcntl, output, flags & O_CLOEXEC ? F_DUPFD_CLOEXEC : F_DUPFD, 0);
+  if (!strcmp(path, OWN "/heap")) {
+    useOwnHeap();
+    path = "/dev/null";
+  }
   if (!strcmp(path, "/dev/tty")) return -ENXIO;
   bool isOtherDevice = startsWith(path, "/dev/") && !startsWithAny(path, DEVICES, COUNT(DEVICES));
   if (isOtherDevice && sys(SYS_faccessat, AT_FDCWD, path, F_OK) == 0) refuse("opens the device %s", path);

@@ -3,6 +3,9 @@
  * addresses. A start allocates according to the path of the project and the files in it, so otherwise one more file would change a run.
  * When a process begins to serve, its blocks come from a fresh heap, and older blocks are not used again.
  *
+ * A process asks for this by opening OWN/heap. It cannot be the default, because a library that is loaded with RTLD_DEEPBIND would hand
+ * these blocks to the C library's `free`.
+ *
  * Only one thread runs at a time, and none is interrupted in here, so there is no lock.
  */
 #include "library.h"
@@ -15,6 +18,7 @@ enum { STEP_BYTES = 16, LARGEST_BYTES = 2048, PAGE_BYTES = 64 << 10, PAGES = 1 <
 static uint8_t stepsOfPage[PAGES];
 static long firstPage;
 static long nextPage;
+static bool isWanted;
 static bool isInUse;
 static struct class {
   void *firstFree;
@@ -31,7 +35,17 @@ void beginFreshHeap(void) {
 
 /* While a program takes in the names of a directory, the usual allocator serves it. So their number moves no other block. */
 void pauseHeap(bool isPaused) {
-  isInUse = !isPaused;
+  isInUse = isWanted && !isPaused;
+}
+
+void useOwnHeap(void) {
+  isWanted = true;
+}
+
+/* `dlopen` searches the folders of its caller, so the last statement has to be compiled as a jump. */
+REPLACES void *dlopen(const char *path, int flags) {
+  if (isWanted && flags & RTLD_DEEPBIND) syscall(CALL_REFUSE, "loads %s with RTLD_DEEPBIND", path);
+  return NEXT(dlopen)(path, flags);
 }
 
 static bool addPage(struct class *class, size_t steps) {

@@ -83,6 +83,7 @@ void lagIfInterrupted(int64_t waitBeganUs);
 
 /* heap.c. Blocks of LARGE_BYTES or more may be hash tables, whose growth depends on addresses. So they are not counted. */
 enum { LARGE_BYTES = 256 };
+void useOwnHeap(void);
 void pauseHeap(bool isPaused);
 void beginFreshHeap(void);
 

@@ -131,7 +131,6 @@ __attribute__((constructor)) static void begin(void) {
   findLoader();
   replaceKernelClock();
   installHandler();
-  pauseHeap(false);
   if (shared->hasFilter) finishExec();
   else installFilter();
   shared->hasFilter = true;
