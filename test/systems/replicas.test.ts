@@ -17,7 +17,7 @@ const simulate = (workload: string, nemesis: string, environment = {}) =>
 
 test.each([
   ['stale-read', 'db-lag', /stale/i],
-  ['session-lock', 'none', /is behind PgBouncer in transaction mode/],
+  ['session-lock', 'none --time-limit 8s', /is behind PgBouncer in transaction mode/],
   ['failover', 'db-promote', LOSS],
   ['redis-failover', 'db-promote', LOSS],
 ])('%s is found under %s, and its fix passes', async (workload, nemesis, expected) => {

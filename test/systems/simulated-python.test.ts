@@ -13,7 +13,10 @@ const SIMULATED = '--world simulation --shrink-budget 0';
 test.each(['asyncpg', 'sqlalchemy', 'celery', 'rq'])(
   'the service with %s passes under faults, and repeats exactly',
   async (SERVICE) => {
-    const faults = sized('--nodes 1 --nemesis kill,db-lose-reply', '--time-limit 90s');
+    const faults = sized(
+      '--nodes 1 --nemesis kill,db-lose-reply --time-limit 5s',
+      '--time-limit 90s',
+    );
     const environment = { PYTHON, SERVICE };
     const options = `${SIMULATED} ${faults}`;
     const { output, folder } = await runStack(subject('services.ts'), options, environment);

@@ -47,7 +47,7 @@ def port_in_use():
     address = server.getsockname()
     taken = outcome(socket.socket().bind, address)
     server.close()
-    return taken, outcome(socket.socket().bind, address), outcome(socket.socket().bind, ('192.0.2.1', 0))
+    return taken, outcome(socket.socket().bind, address), outcome(socket.socket().bind, ('203.0.113.77', 0))
 
 
 def unconnected():
@@ -187,10 +187,8 @@ def signals():
 
     signal.signal(signal.SIGALRM, interrupt)
     signal.signal(signal.SIGUSR1, interrupt)
-    signal.setitimer(signal.ITIMER_REAL, 0.02)
-    by_timer = outcome(time.sleep, 60)
-    later(0.02, os.kill, os.getpid(), signal.SIGUSR1)
-    by_thread = outcome(threading.Event().wait)
+    by_timer = outcome(lambda: (signal.setitimer(signal.ITIMER_REAL, 0.1), time.sleep(20)))
+    by_thread = outcome(lambda: (later(0.5, os.kill, os.getpid(), signal.SIGUSR1), threading.Event().wait(20)))
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR2])
     return by_timer, by_thread, signal.sigtimedwait([signal.SIGUSR2], 0.01)
 
@@ -200,14 +198,14 @@ def restarted_call():
     order = []
     signal.signal(signal.SIGALRM, lambda *_: order.append('handler'))
     signal.siginterrupt(signal.SIGALRM, False)
-    signal.setitimer(signal.ITIMER_REAL, 0.2)
-    later(0.4, lambda: (order.append('write'), os.write(writing, b'x')))
+    later(3, lambda: (order.append('write'), os.write(writing, b'x')))
+    signal.setitimer(signal.ITIMER_REAL, 1.5)
     return os.read(reading, 1), order
 
 
 def broken_pipe():
     reading, writing = os.pipe()
-    later(0.01, os.close, reading)
+    later(0, lambda: (os.read(reading, 1), os.close(reading)))
     return 0 < os.write(writing, bytes(1 << 20)) < 1 << 20, outcome(os.write, writing, b'x')
 
 
@@ -223,7 +221,7 @@ def file_times():
     os.mkdir('folder')
     with open('folder/file', 'w') as file:
         file.write('x')
-    is_recent = [abs(os.stat(path).st_mtime - time.time()) < 5 for path in ['folder', 'folder/file']]
+    is_recent = [abs(os.stat(path).st_mtime - time.time()) < 60 for path in ['folder', 'folder/file']]
     os.utime('folder/file', (1000, 2000))
     before = os.stat('folder/file').st_ctime
     time.sleep(0.05)

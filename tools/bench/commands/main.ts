@@ -12,7 +12,7 @@ import { isFullScale } from '../scale.ts';
 const USAGE = 'Usage: main.ts --baseline PATH/dist/umpire.js [--command PATH] [--seed SEED] FILE…';
 const [PASS, VIOLATION] = [0, 1];
 /** These options find the bug of examples/stacks/jobs/done-twice.ts at once. */
-const SMALL_ROUND = ['--nodes=1', '--time-limit=2s', '--nemesis=queue-lose-reply'];
+const SMALL_ROUND = ['--nodes=1', '--time-limit=10s', '--nemesis=queue-lose-reply'];
 
 const { values, positionals: files } = parseArgs({
   allowPositionals: true,

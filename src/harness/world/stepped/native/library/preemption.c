@@ -52,7 +52,8 @@ static bool isThreaded(void) {
 
 /* Half of the choices spread evenly over a usual turn, so that a race late in a request is as likely as an early one. */
 static int chooseAllocations(void) {
-  return randomBelow(2) ? 1 + randomBelow(usualAllocations + 1) : randomMagnitude(1, ALLOCATION_DOUBLINGS);
+  if (randomBelow(2)) return 1 + randomBelow(usualAllocations + 1);
+  return randomMagnitude(1, ALLOCATION_DOUBLINGS);
 }
 
 /* Called whenever a thread gets on with its program after a wait. It always uses a random number: see `rankOf` in scheduler.c. */
