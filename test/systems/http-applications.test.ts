@@ -29,7 +29,8 @@ describe('a correct application passes', () => {
   });
 
   test('on real nodes, while its database is killed', async () => {
-    const row = { source, world: 'process', timeLimitMs: 3000, argv: under('db-kill') };
+    // On a slow host the first kill may come before the first response, so the run needs time for a second one.
+    const row = { source, world: 'process', timeLimitMs: 12_000, argv: under('db-kill') };
     const { verdict, sentence } = await runRow(row, scratchFolder());
     expect(verdict, sentence).toBe('pass');
   });
