@@ -27,13 +27,14 @@ test('a seed decides all values, whatever is in the caches of Python', async () 
   const cwd = newFolder();
   const source = `import glob, os, random, ssl, tempfile, threading, time, uuid
 print(hash('x'), id(object()), random.random(), uuid.uuid4(), ssl.RAND_bytes(4), tempfile.mkdtemp(), time.time(), time.monotonic())
-print(os.getpid(), threading.get_ident(), os.stat(__file__).st_mtime, glob.glob('*'), open('/dev/urandom', 'rb').read(4))`;
+print(os.getpid(), threading.get_ident(), os.stat(__file__).st_mtime, glob.glob('*'), open('/dev/urandom', 'rb').read(4))
+print(os.pread(os.open('/dev/urandom', os.O_RDONLY), 4, 0))`;
   writeFileSync(join(cwd, 'values.py'), source);
   const run = async (seed: string) =>
     (await runStepped({ command: [PYTHON, '-c', 'import values'], cwd }, { seed })).lines;
   const first = await run('1');
   execFileSync(PYTHON, ['-m', 'compileall', '-q', cwd]);
-  expect([first.length, await run('1')]).toEqual([2, first]);
+  expect([first.length, await run('1')]).toEqual([3, first]);
   expect(await run('2')).not.toEqual(first);
 });
 
@@ -162,6 +163,10 @@ test("a program has its own /tmp, and sees the host's folder that it names", asy
   const script = `echo own >/tmp/umpire-own-file; cat /tmp/umpire-own-file; ls ${folder}`;
   expect((await runStepped({ command: ['sh', '-c', script] })).lines).toEqual(['own', 'inner']);
   expect(() => readFileSync('/tmp/umpire-own-file')).toThrow('ENOENT');
+});
+
+test('a project directly in /tmp is refused, because its programs would not see its files', () => {
+  expect(() => runStepped({ command: ['ls'], cwd: '/tmp' })).toThrow('cannot be simulated');
 });
 
 test('a wrong clock changes the wall clock and the times of files, and no timeout', async () => {

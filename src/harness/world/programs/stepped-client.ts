@@ -1,6 +1,7 @@
 /** Runs a client that is a program of its own. Each gets a stepped machine, which has the address of the test. */
 import type { ClientEvents, ClientProgram } from '../../interfaces/client-driver.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
+import { LineSplitter } from '../../support/line-splitter.ts';
 import type { StepRecord } from '../stepped/records.ts';
 import type { SteppedMachine } from '../stepped/stepped-machine.ts';
 import { type Guest, outside } from './guest.ts';
@@ -20,12 +21,12 @@ export class SteppedClient implements ClientProgram {
   readonly #options: SteppedClientOptions;
   readonly #stepped: SteppedMachine;
   readonly #decoder = new TextDecoder();
+  readonly #lines = new LineSplitter();
   /** The bytes that the program has not taken. They are on their way, or wait for room. */
   #input: Buffer = Buffer.alloc(0);
   #isSending = false;
   #sentBytes = 0;
   #endsInput = false;
-  #openLine = '';
 
   constructor(options: SteppedClientOptions) {
     const { site, test, name, program, events } = options;
@@ -67,9 +68,8 @@ export class SteppedClient implements ClientProgram {
   #take({ kind, value, bytes }: StepRecord): void {
     const { test, events } = this.#options;
     if (kind === 'data') {
-      const lines = (this.#openLine + this.#decoder.decode(bytes, { stream: true })).split('\n');
-      this.#openLine = lines.pop() as string;
-      for (const line of lines) test.post(() => events.line(line));
+      const text = this.#decoder.decode(bytes, { stream: true });
+      for (const line of this.#lines.push(text)) test.post(() => events.line(line));
       return;
     }
     if (kind === 'taken') this.#input = this.#input.subarray(value);
@@ -81,8 +81,7 @@ export class SteppedClient implements ClientProgram {
 
   #ended(how: string): void {
     const { site, test, events } = this.#options;
-    const rest = this.#openLine;
-    if (rest !== '') test.post(() => events.line(rest));
+    for (const line of this.#lines.end()) test.post(() => events.line(line));
     test.post(() => events.ended(how));
     site.queue.after(0, this.#stepped.close);
   }

@@ -1,13 +1,20 @@
 /** Runs a user's program that is not a Node.js program on a stepped machine. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import process from 'node:process';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { HarnessError } from '../../support/harness-error.ts';
-import { HOME, type Launch, LIBRARY, OUTPUT_FILE, visiblePaths } from '../stepped/launch.ts';
+import {
+  HOME,
+  type Launch,
+  LIBRARY,
+  OUTPUT_FILE,
+  PRIVATE_FOLDERS,
+  visiblePaths,
+} from '../stepped/launch.ts';
 import { SteppedMachine, type SteppedMachineOptions } from '../stepped/stepped-machine.ts';
 import { withInherited } from './command.ts';
 import { moduleAt } from './python/bytecode.ts';
@@ -23,15 +30,16 @@ import type { Site } from './site.ts';
 const ADVICE = 'Use real nodes, with --world process.';
 
 /** Umpire's results appear in the project after the first run. An application may have a package of the same name. */
-function resultsFolder(): string[] {
-  const folder = join(process.cwd(), 'store');
-  return existsSync(join(folder, '__init__.py')) ? [] : [folder];
+function unlistedNames(): string[] {
+  const results = join(process.cwd(), 'store');
+  return existsSync(join(results, '__init__.py')) ? [PYTHON_CACHE] : [PYTHON_CACHE, results];
 }
 
 /** These can change the addresses of the objects that a program makes at its start, and so in rare cases its run. */
 function digestOfFolder(folder: string): string {
   const names = existsSync(folder) ? readdirSync(folder).sort() : [];
-  const listed = names.filter((name) => name !== PYTHON_CACHE && name !== 'store');
+  const unlisted = unlistedNames().map((name) => resolve(folder, name));
+  const listed = names.filter((name) => !unlisted.includes(join(folder, name)));
   return createHash('sha256')
     .update([folder, ...listed].join('/'))
     .digest('hex')
@@ -59,7 +67,7 @@ export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeP
     cwd,
     files,
     keptVariables: PYTHON_VARIABLES,
-    unlisted: [PYTHON_CACHE, ...resultsFolder()],
+    unlisted: unlistedNames(),
   };
 }
 
@@ -88,6 +96,8 @@ export function machineFor(
     site.pythons.set(options.machine, basename(program));
     return module.bytecode;
   };
+  if (first.cwd !== undefined && PRIVATE_FOLDERS.includes(first.cwd))
+    throw notSimulated(first, `move the project into a folder of its own below ${first.cwd}`);
   const visible = visiblePaths(steppedLaunchOf(first));
   try {
     const machine = new SteppedMachine({

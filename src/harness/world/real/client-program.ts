@@ -45,7 +45,9 @@ export function startClientProgram(
   });
   child.on('close', (code, signal) => events.ended(signal ?? `code ${code}`));
   const rest = readJsonLines(child.stdout, events.line);
-  child.stdout.on('end', () => rest() !== '' && events.line(rest()));
+  child.stdout.on('end', () => {
+    for (const line of rest()) events.line(line);
+  });
   readLogLines(child.stderr, events.log);
   return {
     write: (text) => void child.stdin.write(text),

@@ -1,6 +1,6 @@
 /** How a program is started on a stepped machine. */
 import { existsSync, realpathSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import process from 'node:process';
 import { PRELOAD } from '../../interfaces/service-program.ts';
 import type { Order } from './records.ts';
@@ -16,6 +16,9 @@ export const OUTPUT_FILE = `${HOME}/${OWN_FOLDER}/output`;
 export const DERIVED_FOLDER = `${OWN_FOLDER}/derived`;
 /** An executable file below this folder runs instead of the host's program with the same path. */
 export const STAND_INS_FOLDER = `${OWN_FOLDER}/stand-ins`;
+
+/** A machine has its own, empty folders at these paths. */
+export const PRIVATE_FOLDERS = ['/tmp', '/run'];
 
 export interface Launch {
   /** It runs outside of the simulation, until it starts a program with the library in LD_PRELOAD. */
@@ -69,7 +72,7 @@ export function startOrder(launch: Launch, seed = 0): Order {
   return { kind: 'start', value: seed, bytes: Buffer.from(`${words.join('\0')}\0`) };
 }
 
-/** A machine has its own /tmp and /run. Returns the entries of the host's folders that this launch names, or that hold the project. */
+/** Returns the entries of the host's PRIVATE_FOLDERS that this launch names, or that hold the project. */
 export function visiblePaths(launch: Launch): string[] {
   const { command, environment = {}, files = {}, cwd = process.cwd() } = launch;
   const values = Object.values({ PATH: process.env.PATH, ...environment });
@@ -78,6 +81,7 @@ export function visiblePaths(launch: Launch): string[] {
   const paths = [...new Set(words)].map((word) => resolve(cwd, word)).filter(existsSync);
   const entries = paths
     .flatMap((path) => [path, realpathSync(path)])
-    .flatMap((path) => /^\/(?:tmp|run)\/[^/]+/.exec(path) ?? []);
+    .map((path) => path.split('/', 3).join('/'))
+    .filter((entry) => PRIVATE_FOLDERS.includes(dirname(entry)));
   return [...new Set(entries)].sort();
 }

@@ -1,9 +1,9 @@
-/** The files of /etc, /proc and /sys that a stepped program reads instead of the host's. native/files.c leads to them. */
+/** The files of /etc, /proc and /sys that a stepped program reads instead of the host's. native/library/files.c leads to them. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { OWN_FOLDER } from './launch.ts';
 
-/** native/machine.c has the same figures: two processors and 8 GB. */
+/** native/library/machine.c has the same figures: two processors and 8 GB. */
 const MEMORY_KB = 8 << 20;
 const FIGURES: Readonly<Record<string, string>> = {
   'etc/nsswitch.conf':

@@ -5,6 +5,7 @@ import { dirname, join, normalize } from 'node:path';
 import type { Prng } from '../../../base/prng.ts';
 import { CHANGES_WITHIN_MS } from '../../interfaces/primitives.ts';
 import type { ReadChunk } from '../../interfaces/service-program.ts';
+import { LineSplitter } from '../../support/line-splitter.ts';
 import { LOG_LINE_MAX } from '../../support/log-lines.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
 import type { Machine } from '../simulation/network.ts';
@@ -71,7 +72,7 @@ export class SteppedMachine {
   readonly #orders: Order[] = [];
   readonly #decoder = new TextDecoder();
   readonly #clockReaders: ((offsetUs: number) => void)[] = [];
-  #openLine = '';
+  readonly #lines = new LineSplitter(LOG_LINE_MAX);
   #isPaused = false;
   #isClosed = false;
   #isStepDue = false;
@@ -290,7 +291,7 @@ export class SteppedMachine {
 
   /** `status` is the exit code, or the negative number of a signal. */
   #ended(status: number): void {
-    if (this.#openLine !== '') this.#print('\n');
+    for (const line of this.#lines.end()) this.#options.print(line);
     const onStopped = this.#onStopped;
     this.isRunning = false;
     this.#onStopped = undefined;
@@ -308,9 +309,6 @@ export class SteppedMachine {
   #print(text: string): void {
     const { site, name, print } = this.#options;
     site.witness(name, 'output', text);
-    // A stream such as `split2` may deliver a line later, but it belongs to this step of the simulation.
-    const lines = (this.#openLine + text).split('\n').map((line) => line.slice(0, LOG_LINE_MAX));
-    this.#openLine = lines.pop() as string;
-    for (const line of lines) print(line);
+    for (const line of this.#lines.push(text)) print(line);
   }
 }

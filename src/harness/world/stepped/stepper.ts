@@ -1,4 +1,4 @@
-/** The harness's end of one scheduler (native/scheduler.c). Each exchange blocks, so simulated time does not pass while a program runs. */
+/** The harness's end of one scheduler (native/scheduler/scheduler.c). Each exchange blocks, so simulated time does not pass while a program runs. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, readSync, writeSync } from 'node:fs';
 import { getSystemErrorName } from 'node:util';

@@ -185,6 +185,9 @@ static long performOnProcess(long number, union word *words) {
 static long performOnMachine(long number, union word *words) {
   switch (number) {
     case SYS_getrandom: return doGetrandom(P(0), N(1));
+    case SYS_pread64: return doPread(N(0), ONE_PART(1), 1, N(3));
+    case SYS_preadv: return doPread(N(0), P(1), N(2), N(3));
+    case SYS_preadv2: return N(3) == -1 ? doRead(N(0), P(1), N(2)) : doPread(N(0), P(1), N(2), N(3));
     case SYS_uname: return doUname(P(0));
     case SYS_sysinfo: return doSysinfo(P(0));
     case SYS_sched_getaffinity: return doGetaffinity(N(1), P(2));

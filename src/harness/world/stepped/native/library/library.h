@@ -148,6 +148,7 @@ long awaitReady(int fd, int events);
 /* transfer.c */
 size_t sizeOf(const struct iovec *parts, size_t count);
 long doRead(int fd, const struct iovec *parts, int count);
+long doPread(int fd, const struct iovec *parts, int count, off_t offset);
 long doWrite(int fd, const struct iovec *parts, int count, off_t offset);
 long doRecvmsg(int fd, struct msghdr *message, int flags);
 long doRecvfrom(int fd, struct iovec part, int flags, void *from, socklen_t *fromSize);

@@ -68,16 +68,24 @@ static long useTerminal(int fd, const struct iovec *parts, int count) {
   return result;
 }
 
+static long readRandom(const struct iovec *parts, int count) {
+  for (int at = 0; at < count; at++) doGetrandom(parts[at].iov_base, parts[at].iov_len);
+  return sizeOf(parts, count);
+}
+
+long doPread(int fd, const struct iovec *parts, int count, off_t offset) {
+  struct stat file;
+  if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
+  return isRandomDevice(&file) ? readRandom(parts, count) : sys(SYS_preadv, fd, parts, count, offset);
+}
+
 long doRead(int fd, const struct iovec *parts, int count) {
   if (fd == TERMINAL_IN_FD) return useTerminal(fd, parts, count);
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
   if (sizeOf(parts, count) == 0) return 0;
   if (S_ISSOCK(file.st_mode)) return receive(fd, &(struct msghdr){ .msg_iov = (void *)parts, .msg_iovlen = count }, 0);
-  if (isRandomDevice(&file)) {
-    for (int at = 0; at < count; at++) doGetrandom(parts[at].iov_base, parts[at].iov_len);
-    return sizeOf(parts, count);
-  }
+  if (isRandomDevice(&file)) return readRandom(parts, count);
   /* Reading the wrong end of a pipe is an error, but that end never becomes readable. */
   while (!S_ISREG(file.st_mode) && !isReady(fd, POLLIN) && (sys(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_WRONLY) {
     long result = awaitReady(fd, POLLIN);
@@ -147,7 +155,7 @@ long doWrite(int fd, const struct iovec *parts, int count, off_t offset) {
 long doSendfile(int to, int from, off_t *offset, size_t size) {
   char piece[8192];
   off_t start = offset ? *offset : sys(SYS_lseek, from, 0, SEEK_CUR);
-  long result = start < 0 ? -EINVAL : sys(SYS_pread64, from, piece, size < sizeof piece ? size : sizeof piece, start);
+  long result = start < 0 ? -EINVAL : doPread(from, &(struct iovec){ piece, size < sizeof piece ? size : sizeof piece }, 1, start);
   if (result > 0) result = doWrite(to, &(struct iovec){ piece, result }, 1, -1);
   if (result > 0 && offset) *offset += result;
   else if (result > 0) sys(SYS_lseek, from, result, SEEK_CUR);

@@ -25,7 +25,7 @@ static const int HARMLESS[] = {
   SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min, SYS_sched_get_priority_max,
   /* Descriptors and files */
   SYS_close, SYS_dup, SYS_pipe2, SYS_socketpair, SYS_shutdown, SYS_eventfd2, SYS_signalfd4, SYS_epoll_create1, SYS_ioctl,
-  SYS_lseek, SYS_pread64, SYS_preadv, SYS_fadvise64, SYS_readahead, SYS_sync_file_range, SYS_readlinkat, SYS_faccessat,
+  SYS_lseek, SYS_fadvise64, SYS_readahead, SYS_sync_file_range, SYS_readlinkat, SYS_faccessat,
   SYS_getxattr, SYS_lgetxattr, SYS_fgetxattr, SYS_listxattr, SYS_llistxattr, SYS_flistxattr,
   SYS_inotify_init1, SYS_inotify_add_watch, SYS_inotify_rm_watch,
 #ifdef __x86_64__
