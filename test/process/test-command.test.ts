@@ -45,6 +45,11 @@ const mistakes: Readonly<Record<string, readonly [string, string]>> = {
       "export const system = defineSystem({ name: 'kv', ports: {}, program: () => ({}) });",
     'the system kv has no `open` (/',
   ],
+  'a system without a name': [
+    "import { defineSystem } from 'umpire/harness';\n" +
+      'export const system = defineSystem({ ports: { http: 80 }, program: () => ({}) });',
+    'the system has no `name` (/',
+  ],
   'a workload without a check': [
     "import { defineSystem, defineWorkload } from 'umpire/harness';\n" +
       "const system = defineSystem({ module: './app.mjs' });\n" +

@@ -1,10 +1,11 @@
 /** Whole runs whose nodes, services and clients are Python programs. */
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { cpSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
-import { runStack } from '../support/stacks/run.ts';
+import { newFolder, runStack } from '../support/stacks/run.ts';
 
 const TICKETS = join(import.meta.dirname, '../support/stepped/tickets.mjs');
 const SIMULATED = '--world simulation --nodes 1 --concurrency 2';
@@ -36,4 +37,24 @@ test('an assertion is a violation, and a replay stops in pdb while time stands s
     /stopped in node 1.*\n> .*tickets\.py\(\d+\).*\n.*\n\(Pdb\) 'node'\n\(Pdb\) True/,
   );
   expect(status).toBe(1);
+});
+
+test('--twice without a batch is refused, because nothing would be repeated', async () => {
+  const { output } = await runUmpire(newFolder(), [
+    'test',
+    TICKETS,
+    '--twice',
+    '100',
+    ...SIMULATED.split(' '),
+  ]);
+  expect(output).toContain('Add --runs 1.');
+});
+
+test('a replay says that the project has other files than it had', async () => {
+  const project = newFolder();
+  cpSync(dirname(TICKETS), project, { recursive: true });
+  const { folder } = await runStack(join(project, 'tickets.mjs'), `${SIMULATED} --nemesis none`);
+  writeFileSync(join(project, 'notes.txt'), '');
+  const { output } = await runUmpire(folder, ['replay', 'store/latest']);
+  expect(output).toContain('not as in the stored run: the path or the file names of the project');
 });

@@ -345,7 +345,7 @@ function systemOf<Client, Port extends string, Uses>(given: object, module?: str
   const ports = definition.ports ?? {};
   const hasPort = compose !== undefined || Object.keys(ports).length > 0;
   const maySpeakHttp = hasPort && definition.close === undefined;
-  requireMembers(`the system ${name}`, definition, [
+  requireMembers(name === undefined ? 'the system' : `the system ${name}`, definition, [
     ...(compose === undefined ? (['name', 'ports', 'program'] as const) : (['nodes'] as const)),
     ...(maySpeakHttp || client !== undefined ? [] : (['open'] as const)),
   ]);

@@ -22,6 +22,7 @@ import { type JobCommands, writePortfolioSummary } from '../stored/portfolio-sum
 import type { TriagedRuns } from '../stored/save-failures.ts';
 import { type ManyRunsAsked, summarizeMany } from '../stored/save-many.ts';
 import { type JobOptions, writeShard } from '../stored/shard-files.ts';
+import { UsageError } from '../summary/errors.ts';
 import type { Summary } from '../summary/summary.ts';
 import type { JobHost } from './job-context.ts';
 import { type JobContext, withTestbed } from './job-context.ts';
@@ -65,6 +66,7 @@ export interface Job extends JobCommands {
 export async function runJob(job: Job, given: JobHost): Promise<Summary> {
   const { request, world } = job;
   const context = withTestbed(given, job.testbed);
+  if (job.work === undefined) checkTwice(job);
   await enterWorld(world, request.running);
   await checkFaults(request, world, context);
   if (job.work === undefined) {
@@ -79,6 +81,17 @@ export async function runJob(job: Job, given: JobHost): Promise<Summary> {
   const triage = new Triage(job.argumentsFor, context);
   const many = await triage.finish(await work.run(triage.context));
   return work.save(directory, many, { commit: context.commit, startedMs });
+}
+
+function checkTwice({ request, world }: Job): void {
+  const isAsked = (request.twicePerMille ?? 0) > 0;
+  if (!isAsked || (world === 'simulation' && !isSingleRun(request))) return;
+  throw new UsageError({
+    code: 'twice-needs-batch',
+    what: '--twice repeats the runs of a simulated batch, and this command has no such batch.',
+    next:
+      world === 'simulation' ? 'Add --runs 1.' : 'Use --world simulation, or leave out --twice.',
+  });
 }
 
 async function seriesWork(job: Job, given: JobContext): Promise<JobWork> {
