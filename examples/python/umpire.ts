@@ -5,11 +5,14 @@ import { postgres } from 'umpire/services';
 
 const { PYTHON = 'python3', FIXED = '' } = process.env;
 
+// By default, PostgreSQL keeps the locks of a node that has lost its power for two hours, and a repeated order then hangs.
+const settings = FIXED === '1' ? { tcp_keepalives_idle: 10 } : {};
+
 const system = defineSystem({
   name: 'shop',
   command: `${PYTHON} -m gunicorn shop.wsgi --bind $HOST:$PORT --threads 4`,
   environment: { FIXED },
-  uses: { db: postgres({ migrate: `${PYTHON} manage.py migrate` }) },
+  uses: { db: postgres({ migrate: `${PYTHON} manage.py migrate`, settings }) },
 });
 
 export const workload = defineWorkload(system, {
