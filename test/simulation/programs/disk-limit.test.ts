@@ -4,7 +4,9 @@ import { simulate } from '../../../src/harness/world/programs/simulate.ts';
 import { runUmpire } from '../../support/cli/command-line.ts';
 import { project, written } from '../../support/programs/written.ts';
 
-const HEAD = "import fs from 'fs'; const chunk = Buffer.alloc(2 ** 24);";
+/** Each write gets a step of its own. On a busy host, all of them together could exceed the real time that one step may take. */
+const HEAD = `import fs from 'fs'; import { setTimeout } from 'timers/promises'; const chunk = Buffer.alloc(2 ** 24);
+  async function repeat(count, write) { for (let n = 0; n < count; n++) await setTimeout(1, write(n)); }`;
 const LIMIT = "has reached the simulator's limit of 256 MiB, in a write to";
 
 function run(code: string) {
@@ -17,10 +19,10 @@ function run(code: string) {
 }
 
 test.each([
-  ['/simulated/data/16', "for (let n = 0; n < 20; n++) fs.writeFileSync('data/' + n, chunk)"],
+  ['/simulated/data/16', "await repeat(20, (n) => fs.writeFileSync('data/' + n, chunk))"],
   [
     'a deleted file',
-    "const fd = fs.openSync('a', 'w'); fs.unlinkSync('a'); for (let n = 0; n < 20; n++) fs.writeSync(fd, chunk)",
+    "const fd = fs.openSync('a', 'w'); fs.unlinkSync('a'); await repeat(20, () => fs.writeSync(fd, chunk))",
   ],
 ])('the limit counts all files of a machine, and names %s', async (target, code) => {
   await expect(run(code)).rejects.toThrow(`the disk of n1 ${LIMIT} ${target}`);
@@ -29,11 +31,11 @@ test.each([
 test('holes, overwritten bytes and deleted files take no space', async () => {
   const [ended] = await run(`
     const fd = fs.openSync('sparse', 'w');
-    for (let n = 0; n < 17; n++) {
+    await repeat(17, () => {
       fs.writeSync(fd, chunk, 0, chunk.length, 2 ** 40);
       fs.writeFileSync('a', chunk);
       fs.unlinkSync('a');
-    }`);
+    })`);
   expect(ended?.value).toBe(0);
 });
 
