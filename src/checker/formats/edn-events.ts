@@ -3,6 +3,7 @@ import { HistoryFormatError } from '../history/builder.ts';
 import { MAX_EVENT_LENGTH, TOO_LONG } from '../history/limits.ts';
 import { EdnError, EdnReader } from './edn.ts';
 import { type Fields, isOfNemesis } from './events.ts';
+import { PlainEdnReader } from './plain-edn.ts';
 
 /** The other fields, such as `:error`, may hold anything that Clojure prints. */
 function isJudged(field: string, event: Fields): boolean {
@@ -13,6 +14,7 @@ function isJudged(field: string, event: Fields): boolean {
 
 export class EdnEvents {
   readonly #use: (event: Fields, line: number) => void;
+  readonly #plain = new PlainEdnReader();
   /** The text after the last complete event, and its first line. */
   #rest = '';
   #line = 1;
@@ -58,6 +60,11 @@ export class EdnEvents {
 
   /** Reads an event or a bracket. Returns false at the end of the text. */
   #readOne(reader: EdnReader): boolean {
+    const event = reader.takePlain(this.#plain);
+    if (event !== undefined) {
+      this.#use(event, reader.line);
+      return true;
+    }
     const char = reader.takeAfterTags();
     const { line } = reader;
     if (char === '') return false;

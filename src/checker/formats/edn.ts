@@ -9,6 +9,8 @@ import { lineEndsIn } from '../../base/line-ends.ts';
 import { MAX_DEPTH, TOO_DEEP } from '../history/limits.ts';
 import { parseNumber } from '../history/numbers.ts';
 import { inSetOrder, memberName } from '../history/plain-value.ts';
+import type { Fields } from './events.ts';
+import type { PlainEdnReader } from './plain-edn.ts';
 
 export class EdnError extends Error {
   override readonly name = 'EdnError';
@@ -86,6 +88,14 @@ export class EdnReader {
 
   get line(): number {
     return this.#line;
+  }
+
+  /** Takes a usual event, and returns undefined if something else comes next. */
+  takePlain(plain: PlainEdnReader): Fields | undefined {
+    this.#skipSpace();
+    const event = plain.read(this.#text, this.#at);
+    if (event !== undefined) this.#at = plain.at;
+    return event;
   }
 
   /** Takes the next character that is neither space nor part of a tag. Returns '' at the end of the text. */

@@ -13,6 +13,7 @@ import {
   Outcome,
   type PartialAnswer,
 } from './columns.ts';
+import { IntList } from './int-list.ts';
 import { KeyTypes } from './key-types.ts';
 import { ABSENT, canonicalText } from './values.ts';
 
@@ -82,7 +83,7 @@ export class HistoryBuilder {
   #start = new Int32Array(64);
   #end = new Int32Array(64);
   /** By rank. */
-  readonly #lines: number[] = [];
+  readonly #lines = new IntList();
   #startTime = new Float64Array(64);
   #endTime = new Float64Array(64);
   readonly #partialAnswers = new Map<number, PartialAnswer>();
@@ -97,9 +98,8 @@ export class HistoryBuilder {
   /** The node in the latest invocation of each process. */
   readonly #askedNodes = new Map<number | string, unknown>();
   readonly #keyTypes = new KeyTypes();
-  /** Open operation of each process, or ENDED. */
-  readonly #open = new Map<number | string, number>();
-  readonly #invokedAt = new Map<number | string, number>();
+  /** Open operation of each process, or ENDED. No entry is deleted, because that makes a map rebuild its table again and again. */
+  readonly #open = new Map<number | string, number | undefined>();
 
   constructor(options: BuilderOptions = {}, dictionaries: Dictionaries = newDictionaries()) {
     if (![undefined, 'lines', 'time'].includes(options.orderBy))
@@ -150,7 +150,7 @@ export class HistoryBuilder {
         );
       }
       if (open !== undefined && this.#options.lostCalls !== 'crash') {
-        const since = this.#invokedAt.get(process);
+        const since = this.#lineOf(open);
         throw new HistoryFormatError(
           line,
           'process',
@@ -163,7 +163,6 @@ export class HistoryBuilder {
         this.#askedNodes.set(process, event.node);
       this.#noteFinal(event, rank, line);
       this.#open.set(process, this.#append(event, rank));
-      this.#invokedAt.set(process, line);
       return;
     }
     if (open === undefined || open === ENDED) {
@@ -174,6 +173,10 @@ export class HistoryBuilder {
       );
     }
     this.#complete(open, event, rank, line);
+  }
+
+  #lineOf(index: number): number {
+    return this.#lines.at(this.#start[index] as number);
   }
 
   /** Ends the history. Operations that never completed stay `info`. */
@@ -196,7 +199,7 @@ export class HistoryBuilder {
         outcome: this.#outcome.subarray(0, count),
         start: this.#start.subarray(0, count),
         end: this.#end.subarray(0, count),
-        lines: Int32Array.from(this.#lines),
+        lines: this.#lines.view().slice(),
         partialAnswers: this.#partialAnswers,
         eventCount: this.#rank,
         ...times,
@@ -266,7 +269,7 @@ export class HistoryBuilder {
       const was = keys.list[this.#key[index] as number];
       const why =
         was === undefined
-          ? `it has the key ${key}, but its invocation on line ${this.#invokedAt.get(event.process)} has none. ` +
+          ? `it has the key ${key}, but its invocation on line ${this.#lineOf(index)} has none. ` +
             'Give the key there too; in an independent history, a read is invoked with [key, null]'
           : `it completes ${was} as ${key}`;
       throw new HistoryFormatError(line, 'key', why);
@@ -282,7 +285,7 @@ export class HistoryBuilder {
       this.#open.set(event.process, ENDED);
       return;
     }
-    this.#open.delete(event.process);
+    this.#open.set(event.process, undefined);
     this.#end[index] = rank;
     if (event.type === 'ok') {
       this.#outcome[index] = Outcome.ok;
