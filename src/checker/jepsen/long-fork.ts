@@ -97,12 +97,12 @@ function judgeGroup(findings: Findings, reads: readonly GroupRead[]): void {
 
 /** `less` sees at most as many keys as `more`. It must not see a key that `more` does not see. */
 function compare(findings: Findings, less: GroupRead, more: GroupRead): void {
-  const facts = factsOf(more.operation);
-  const entries = [...factsOf(less.operation).entries, ...facts.entries];
-  const both = `${operationText(less.operation)} and ${operationText(more.operation)}`;
   for (const [key, value] of less.seen) {
     const other = more.seen.get(key);
     if (other === value) continue;
+    const facts = factsOf(more.operation);
+    const entries = [...factsOf(less.operation).entries, ...facts.entries];
+    const both = `${operationText(less.operation)} and ${operationText(more.operation)}`;
     if (other !== undefined) {
       const message = `${both} saw ${value} and ${other} as the one value of key ${key}`;
       findings.add({ ...facts, entries, kind: 'two-values-of-one-write', message });

@@ -17,6 +17,7 @@ import { produced } from '../produced.ts';
 import { Findings, formatTime } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import { inClauses } from '../wording.ts';
+import { ByValue } from './by-value.ts';
 import {
   anomaly,
   duplicate,
@@ -38,7 +39,6 @@ export interface SetFullOptions {
 }
 
 interface Element {
-  readonly name: string;
   /** The first add that may have happened. */
   readonly add: Operation;
   /** The first operation that ended and showed the element: an add or a read. */
@@ -47,6 +47,8 @@ interface Element {
   present: Operation | undefined;
   absent: Operation | undefined;
 }
+
+const nameOfElement = ({ add }: Element): string => nameOf(add.invoke.value);
 
 export interface SetFullDetails {
   readonly stable: number;
@@ -98,7 +100,6 @@ function judgeSetFull(
     operations.filter((operation) => operation.f === add && !isRefused(operation)),
     reads,
   );
-  placeReads(elements, reads);
   const finalReads = operations.filter((one) => one.f === read && isMarkedFinal(one));
   const lost = new Set<Element>();
   const sizes: number[] = [];
@@ -112,7 +113,7 @@ function judgeSetFull(
   }
   const acknowledged = operations.filter((one) => one.f === add && isOk(one));
   const isLost = ({ invoke }: Operation): boolean =>
-    lost.has(elements.get(nameOf(invoke.value)) as Element);
+    lost.has(elements.get(invoke.value) as Element);
   findings.noteLoss(acknowledged.filter(isLost).map(endOf), acknowledged.length, {
     isPartial: sizes.some((size) => size < lost.size),
   });
@@ -144,49 +145,54 @@ function collect(
   findings: Findings,
   adds: readonly Operation[],
   reads: readonly Operation[],
-): Map<string, Element> {
-  const elements = new Map<string, Element>();
+): ByValue<Element> {
+  const elements = new ByValue<Element>();
   for (const add of adds) {
-    const name = nameOf(add.invoke.value);
-    let element = elements.get(name);
+    let element = elements.get(add.invoke.value);
     if (element === undefined) {
-      element = { name, add, knownBy: undefined, present: undefined, absent: undefined };
-      elements.set(name, element);
+      element = { add, knownBy: undefined, present: undefined, absent: undefined };
+      elements.set(add.invoke.value, element);
     }
     if (endOf(add) < knownAt(element)) element.knownBy = add;
   }
-  for (const read of reads) {
-    const seen = new Set<string>();
-    for (const value of listOf(read.completion?.value)) {
-      const name = nameOf(value);
-      if (seen.has(name)) {
-        const message = `${operationText(read)} lists ${name} twice`;
-        findings.add(duplicate('element-twice', message, elements.get(name)?.add, read));
-      }
-      seen.add(name);
-      noteSeen(findings, elements, name, read);
-    }
+  let previous: Operation | undefined;
+  for (const read of reads.toSorted((a, b) => a.invoke.index - b.invoke.index)) {
+    noteRead(findings, elements, read, previous);
+    previous = read;
   }
+  for (const element of elements.values())
+    if (element.present !== previous) element.absent = previous;
   return elements;
 }
 
-function noteSeen(
+/** `previous` is the read that began just before this one. */
+function noteRead(
   findings: Findings,
-  elements: Map<string, Element>,
-  name: string,
+  elements: ByValue<Element>,
   read: Operation,
+  previous: Operation | undefined,
 ): void {
-  const element = elements.get(name);
-  if (element === undefined) {
-    const message = `${operationText(read)} lists ${name}, which was not added`;
-    findings.add({ ...factsOf(read), kind: 'element-from-nowhere', message });
-    return;
+  const end = endOf(read);
+  const strangers = new ByValue<true>();
+  const listing = (value: unknown): string => `${operationText(read)} lists ${nameOf(value)}`;
+  for (const value of listOf(read.completion?.value)) {
+    const element = elements.get(value);
+    if (element === undefined ? strangers.get(value) : element.present === read)
+      findings.add(duplicate('element-twice', `${listing(value)} twice`, element?.add, read));
+    if (element === undefined) {
+      strangers.set(value, true);
+      const message = `${listing(value)}, which was not added`;
+      findings.add({ ...factsOf(read), kind: 'element-from-nowhere', message });
+      continue;
+    }
+    if (end < element.add.invoke.index) {
+      const message = `${listing(value)} before ${operationText(element.add)} began`;
+      findings.add(anomaly('element-from-nowhere', message, element.add, read));
+    }
+    if (end < knownAt(element)) element.knownBy = read;
+    if (element.present !== previous && element.present !== read) element.absent = previous;
+    element.present = read;
   }
-  if (endOf(read) < element.add.invoke.index) {
-    const message = `${operationText(read)} lists ${name} before ${operationText(element.add)} began`;
-    findings.add(anomaly('element-from-nowhere', message, element.add, read));
-  }
-  if (endOf(read) < knownAt(element)) element.knownBy = read;
 }
 
 /** Place in the history from which the element is known. */
@@ -194,23 +200,6 @@ const knownAt = ({ knownBy }: Element): number =>
   knownBy === undefined ? Number.POSITIVE_INFINITY : endOf(knownBy);
 
 const knownTime = ({ knownBy }: Element): number => knownBy?.completion?.time ?? Number.NaN;
-
-/** Goes from the newest read to the oldest, so that the first read that decides an element is the right one. */
-function placeReads(elements: ReadonlyMap<string, Element>, reads: readonly Operation[]): void {
-  const byBegin = [...reads].sort((a, b) => b.invoke.index - a.invoke.index);
-  let unplaced = [...elements.values()];
-  for (const read of byBegin) {
-    const names = new Set(listOf(read.completion?.value).map(nameOf));
-    for (const name of names) {
-      const element = elements.get(name);
-      if (element !== undefined) element.present ??= read;
-    }
-    unplaced = unplaced.filter((element) => {
-      if (!names.has(element.name)) element.absent = read;
-      return element.absent === undefined;
-    });
-  }
-}
 
 const fateOf = ({ present, absent }: Element): 'stable' | 'neverRead' =>
   (present?.invoke.index ?? -1) > (absent?.invoke.index ?? -1) ? 'stable' : 'neverRead';
@@ -227,16 +216,20 @@ const MAX_LISTED = 20;
 /** Reports and returns the elements that were known when the read began, and that it does not list. */
 function judgeLastRead(
   findings: Findings,
-  elements: ReadonlyMap<string, Element>,
+  elements: ByValue<Element>,
   read: Operation,
   isLinearizable: boolean,
 ): readonly Element[] {
-  const listed = new Set(listOf(read.completion?.value).map(nameOf));
   const known = [...elements.values()].filter((element) => knownAt(element) < read.invoke.index);
-  const lost = known.filter(({ name }) => !listed.has(name));
+  // `present` shows only the newest read of an element, so the list of an older read has to be searched.
+  const unsure = new Set(known.filter(({ present }) => present !== read));
+  for (const value of unsure.size === 0 ? [] : listOf(read.completion?.value))
+    unsure.delete(elements.get(value) as Element);
+  const lost = [...unsure];
   const [first] = lost;
   if (first === undefined) return lost;
-  const { name, add, knownBy = add, present } = first;
+  const { add, knownBy = add, present } = first;
+  const name = nameOfElement(first);
   const node = nodeOf(read);
   const nodeName = nodeNameOf(read);
   const where = nodeName === undefined ? '' : ` on node ${nodeName}`;
@@ -270,10 +263,10 @@ function judgeLastRead(
 }
 
 function reportStale(findings: Findings, element: Element): void {
-  const { name, add, knownBy = add, absent } = element;
+  const { add, knownBy = add, absent } = element;
   if (absent === undefined) return;
   const wording = inClauses(
-    `${operationText(absent)} does not list ${name}`,
+    `${operationText(absent)} does not list ${nameOfElement(element)}`,
     `, which was known ${sinceText(element)}`,
   );
   findings.add(anomaly('element-stale', wording, add, knownBy, absent));
