@@ -3,7 +3,7 @@
 import { plainLines } from '../base/plain-text.ts';
 import { exitWith } from '../build/early-exit.ts';
 import { ExitCode } from '../harness/interfaces/result.ts';
-import { HarnessError, LimitError } from '../harness/support/harness-error.ts';
+import { HarnessError, InputError } from '../harness/support/harness-error.ts';
 import {
   CommandError,
   describeError,
@@ -19,7 +19,7 @@ function commandErrorOf(thrown: unknown): CommandError | undefined {
     const { code, message, advice, why } = thrown;
     const words = { code, what: message, next: advice };
     const text = why === undefined ? words : { ...words, why };
-    return thrown instanceof LimitError ? new UsageError(text) : new EnvironmentError(text);
+    return thrown instanceof InputError ? new UsageError(text) : new EnvironmentError(text);
   }
   return undefined;
 }

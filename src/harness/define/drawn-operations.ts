@@ -11,7 +11,7 @@ import type { WorkloadParams } from '../interfaces/workload.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { GeneratedOperations, PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson, textHash } from '../plan/plan-hash.ts';
-import { HarnessError, LimitError } from '../support/harness-error.ts';
+import { HarnessError, InputError } from '../support/harness-error.ts';
 import { checkArgument } from '../world/programs/script-arguments.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
 import { withCheckedChance } from './required-members.ts';
@@ -119,7 +119,7 @@ export function planClients(source: OperationSource, params: WorkloadParams): Pl
 
 function requireAffordable(name: string, { count, clients }: Amount): void {
   if (count * clients <= OPERATIONS_MAX) return;
-  throw new LimitError(
+  throw new InputError(
     'too-many-operations',
     `one run of the workload ${name} would need too many operations`,
     'Lower --time-limit or --concurrency, or raise `pauseMs`. To test for a long time, use --budget, which starts many runs.',

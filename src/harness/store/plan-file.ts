@@ -9,7 +9,7 @@ import { isTooDeep, TOO_DEEP } from '../../checker/history/limits.ts';
 import { parseNumber } from '../../checker/history/numbers.ts';
 import { checkPlan, type Plan } from '../plan/plan.ts';
 import { toJson } from '../plan/plan-hash.ts';
-import { HarnessError } from '../support/harness-error.ts';
+import { HarnessError, InputError } from '../support/harness-error.ts';
 import {
   checkVersion,
   isObject,
@@ -56,10 +56,12 @@ function parsePlanFile(text: string, source: string): PlanFile {
     value = JSON.parse(text);
   } catch (error) {
     const why = messageOf(error);
-    throw new HarnessError('plan-foreign', `${source} is not JSON: ${why}`, 'name a plan.json');
+    throw new InputError('plan-foreign', `${source} is not JSON: ${why}`, 'name a plan.json');
   }
   if (hasRoundedInteger(value)) refuseRounding(text, source);
   let umpireVersion: string | null = null;
+  if (isObject(value) && typeof value.v === 'string')
+    throw notAPlan(source, 'its version `v` must be a number, without quotes');
   if (isObject(value) && typeof value.v === 'number') {
     checkVersion(value, source, FORMAT);
     const upgraded = upgradePlan(value);
@@ -69,7 +71,7 @@ function parsePlanFile(text: string, source: string): PlanFile {
   const checked = checkPlan(value);
   if ('plan' in checked) return { plan: checked.plan, umpireVersion };
   const isOfOtherVersion = umpireVersion !== null && !isThisVersion(umpireVersion);
-  throw new HarnessError(
+  throw new InputError(
     'plan-foreign',
     `${source} is not a plan: ${checked.problem}`,
     isOfOtherVersion
@@ -78,8 +80,8 @@ function parsePlanFile(text: string, source: string): PlanFile {
   );
 }
 
-function notAPlan(source: string, why: string): HarnessError {
-  return new HarnessError(
+function notAPlan(source: string, why: string): InputError {
+  return new InputError(
     'plan-foreign',
     `${source} is not a plan: ${why}`,
     'correct it, or name the plan.json of a run directory',

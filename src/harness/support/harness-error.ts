@@ -16,8 +16,8 @@ export class HarnessError extends Error {
   }
 }
 
-/** The user has asked for more than a stated limit allows. */
-export class LimitError extends HarnessError {}
+/** The user's input is wrong, or asks for more than a stated limit allows. */
+export class InputError extends HarnessError {}
 
 /** The message of an error with its cause and its advice, for a place that can only pass on a text. */
 export function fullMessageOf(error: unknown): string {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { runProgram } from '../../../src/cli/program.ts';
-import { HarnessError } from '../../../src/harness/support/harness-error.ts';
+import { HarnessError, InputError } from '../../../src/harness/support/harness-error.ts';
 import { ownerOf } from '../../../src/harness/support/process-owner.ts';
 import { CommandError } from '../../../src/jobs/summary/errors.ts';
 
@@ -15,6 +15,7 @@ async function failure(...argv: string[]): Promise<{ code: string; exitCode: num
     await runProgram(argv);
   } catch (error) {
     if (error instanceof CommandError) return { code: error.code, exitCode: error.exitCode };
+    if (error instanceof InputError) return { code: error.code, exitCode: 64 };
     if (error instanceof HarnessError) return { code: error.code, exitCode: 5 };
     throw error;
   }
@@ -89,16 +90,16 @@ describe('command line', () => {
     expect(await codeOf('--workload', 'lock')).toBe('unknown-name');
   });
 
-  it('refuses missing and foreign plans with 5', async () => {
+  it('refuses a missing plan with 5, and a wrong one with 64', async () => {
     expect(await failure('replay', join(folder, 'none'))).toEqual({
       code: 'run-missing',
       exitCode: 5,
     });
     const foreign = join(folder, 'foreign.json');
     writeFileSync(foreign, '{"foo": 1}');
-    expect(await failure('replay', foreign)).toEqual({ code: 'plan-foreign', exitCode: 5 });
+    expect(await failure('replay', foreign)).toEqual({ code: 'plan-foreign', exitCode: 64 });
     writeFileSync(foreign, 'not json');
-    expect(await failure('replay', foreign)).toEqual({ code: 'plan-foreign', exitCode: 5 });
+    expect(await failure('replay', foreign)).toEqual({ code: 'plan-foreign', exitCode: 64 });
     expect(await failure('check', foreign)).toEqual({ code: 'no-model', exitCode: 64 });
   });
 
