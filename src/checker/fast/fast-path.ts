@@ -4,7 +4,7 @@
  * verdict has an order that the validator replays. An invalid verdict has a small sub-history that an exact
  * engine refutes.
  */
-import type { History } from '../history/columns.ts';
+import { type History, relax } from '../history/columns.ts';
 
 export interface FastPath {
   /** For example `zones`. The report shows it as the name of the engine. */
@@ -28,6 +28,8 @@ export interface Witness {
   readonly rows: Int32Array;
   /** Describes the violation in one sentence. */
   readonly why: string;
+  /** Its completed operations contradict each other with any outcome of the others. A search may take very long to show that. */
+  readonly isCore?: true;
 }
 
 export const notApplicable = (why: string): FastResult => ({ verdict: 'not-applicable', why });
@@ -37,4 +39,18 @@ export function violation(history: History, rows: Iterable<number>, why: string)
   const chosen = Int32Array.from(new Set(rows)).sort();
   const witness = { history: history.select(chosen), rows: chosen, why };
   return { verdict: 'non-linearizable', witness };
+}
+
+/** A violation of the rows of `core` alone. The witness has the operations for which `mayMatter` is true as crashed ones. */
+export function contradiction(
+  history: History,
+  core: readonly number[],
+  why: string,
+  mayMatter: (row: number) => boolean,
+): FastResult {
+  const certain = new Set(core);
+  const all = Int32Array.from({ length: history.count }, (_, row) => row);
+  const rows = all.filter((row) => certain.has(row) || mayMatter(row));
+  const relaxed = relax(history.select(rows), (at) => !certain.has(rows[at] as number));
+  return { verdict: 'non-linearizable', witness: { history: relaxed, rows, why, isCore: true } };
 }

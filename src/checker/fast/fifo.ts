@@ -8,11 +8,15 @@
  *
  * A dequeue that found the queue empty needs a gap in which no value is certainly inside. The history is cut
  * there: values that had to go in before the cut are out by then, and all others have not begun.
+ *
+ * A value that no dequeue returned may have been taken by a crashed dequeue. The earlier its enqueue ends, the earlier it has to be
+ * out. So the first such value gets the first crashed dequeue, and so on, and no other choice is better.
  */
 import { firstIndex } from '../../base/search.ts';
 import { type History, NEVER } from '../history/columns.ts';
 import { argsort } from './argsort.ts';
-import { type FastPath, type FastResult, notApplicable, violation } from './fast-path.ts';
+import { lostValues, withLateRemovals, withTakers } from './crashed-removals.ts';
+import { type FastPath, type FastResult, violation } from './fast-path.ts';
 import {
   type Container,
   CoveredGaps,
@@ -30,10 +34,9 @@ export function fifo(names = { insert: 'enqueue', remove: 'dequeue' }): FastPath
     check: (history) => {
       const found = intervalsOf(history, names);
       if (!isContainer(found)) return found;
-      if (found.empties.length > 0 && found.crashedRemovals.length > 0) {
-        return notApplicable('some dequeues crashed and some found nothing');
-      }
-      return new Fifo(history, found).check();
+      const lost = lostValues(found).sort((a, b) => a.insertTo - b.insertTo);
+      const container = withTakers(history, found, lost, found.crashedRemovals);
+      return new Fifo(history, container).check();
     },
   };
 }
@@ -47,14 +50,10 @@ interface Cut {
 class Fifo {
   readonly #history: History;
   readonly #container: Container;
-  readonly #crashed: readonly number[];
-  /** Values that only a crashed dequeue can have taken. */
-  readonly #taken: Interval[] = [];
 
   constructor(history: History, container: Container) {
     this.#history = history;
     this.#container = container;
-    this.#crashed = container.crashedRemovals;
   }
 
   check(): FastResult {
@@ -63,7 +62,9 @@ class Fifo {
     const spans = this.#spans(cuts);
     const order = this.#valueOrder(spans);
     if (!(order instanceof Int32Array)) return order;
-    return { verdict: 'linearizable', order: this.#linearize(order, spans, cuts) };
+    const operations = this.#linearize(order, spans, cuts);
+    const placed = withLateRemovals(this.#container, operations, (a, b) => a.place - b.place);
+    return { verdict: 'linearizable', order: placed.order };
   }
 
   #cuts(): Cut[] | FastResult {
@@ -79,7 +80,7 @@ class Fifo {
         const chain = covering(intervals, start[op] as number, (end[op] as number) - 1);
         const names = chain.map(({ value }) => shown(this.#history, value)).join(', ');
         const why = `a dequeue found nothing although the queue always held one of ${names}`;
-        return violation(this.#history, [op, ...rowsOf(chain)], why);
+        return violation(this.#history, [op, ...this.#rowsOf(chain)], why);
       }
       const others = byGap.get(gap);
       if (others === undefined) byGap.set(gap, [op]);
@@ -143,45 +144,35 @@ class Fifo {
         offer(value);
       }
       const value = ready.pop();
-      if (value !== undefined) {
-        isDone[value] = 1;
-        order[size++] = value;
-      } else if (this.#takeByCrashed(intervals[a] as Interval, intervals[b] as Interval)) {
-        offer(a);
-      } else {
+      if (value === undefined)
         return this.#crossed(intervals[a] as Interval, intervals[b] as Interval);
-      }
+      isDone[value] = 1;
+      order[size++] = value;
     }
     return order;
-  }
-
-  /**
-   * A crashed dequeue may have taken a value that no other dequeue returned. Any one that began in time is
-   * possible.
-   */
-  #takeByCrashed(a: Interval, b: Interval): boolean {
-    const crashed = this.#crashed[this.#taken.length];
-    if (a.remove !== undefined || crashed === undefined) return false;
-    if ((this.#history.start[crashed] as number) > b.removeTo) return false;
-    this.#taken.push(a);
-    a.remove = crashed;
-    return true;
   }
 
   #crossed(a: Interval, b: Interval): FastResult {
     const [first, second] = [shown(this.#history, a.value), shown(this.#history, b.value)];
     const why =
-      a.remove === undefined
+      a.remove === undefined || a.isLost
         ? `${first} went in before ${second}, which came out while ${first} never did`
         : `${first} went in before ${second} but came out after it`;
-    // Keep dequeues of unknown result, because they might have removed a value.
-    const values = [...this.#taken, a, b];
-    return violation(this.#history, [...rowsOf(values), ...this.#crashed], why);
+    return violation(this.#history, this.#rowsOf([a, b]), why);
+  }
+
+  /** A lost value stays inside only because the earlier lost values need the earlier crashed dequeues, so those belong to its proof. */
+  #rowsOf(values: readonly Interval[]): number[] {
+    const { intervals, crashedRemovals } = this.#container;
+    const isLost = ({ isLost, remove }: Interval): boolean => isLost || remove === undefined;
+    const last = Math.max(...values.filter(isLost).map(({ insertTo }) => insertTo));
+    if (last < 0 || crashedRemovals.length === 0) return rowsOf(values);
+    const earlier = intervals.filter((one) => one.isLost && one.insertTo <= last);
+    return rowsOf([...earlier, ...values]);
   }
 
   /** Places each operation as early as the order of the values allows. */
   #linearize(values: Int32Array, spans: Spans, cuts: readonly Cut[]): Int32Array {
-    const { start } = this.#history;
     const { intervals, empties } = this.#container;
     const ops = new Int32Array(2 * values.length + empties.length);
     const moments = new Int32Array(ops.length);
@@ -194,12 +185,7 @@ class Fifo {
       ops[size] = insert;
       moments[size++] = 2 * inserted;
       if (remove === undefined) continue;
-      // A crashed dequeue has a start, but no place at which its value had to come out.
-      const from =
-        this.#taken.length === 0
-          ? (spans.removeFrom[value] as number)
-          : 2 * (start[remove] as number);
-      removed = Math.max(removed, from, inserted);
+      removed = Math.max(removed, spans.removeFrom[value] as number, inserted);
       ops[size] = remove;
       moments[size++] = 2 * removed;
     }

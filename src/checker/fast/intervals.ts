@@ -21,6 +21,8 @@ export interface Interval {
   readonly insert: number;
   /** Undefined if the value never came out. */
   remove: number | undefined;
+  /** No response has the value. If it has a `remove`, that is a crashed removal which may have taken it. */
+  readonly isLost?: true;
   readonly insertFrom: number;
   insertTo: number;
   removeFrom: number;

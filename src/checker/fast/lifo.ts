@@ -11,7 +11,8 @@
  * order. If a segment has no possible bottom value, this proves that there is no order.
  */
 import { type History, NEVER } from '../history/columns.ts';
-import { type FastPath, type FastResult, notApplicable, violation } from './fast-path.ts';
+import { type Precedence, withCrashedRemovals } from './crashed-removals.ts';
+import { type FastPath, type FastResult, violation } from './fast-path.ts';
 import {
   type Container,
   CoveredGaps,
@@ -29,8 +30,8 @@ export function lifo(): FastPath {
     check: (history) => {
       const found = intervalsOf(history, { insert: 'push', remove: 'pop' });
       if (!isContainer(found)) return found;
-      if (found.crashedRemovals.length > 0) return notApplicable('a pop crashed');
-      return checkLifo(history, found);
+      const topFirst: Precedence = (a, b) => b.place - a.place;
+      return withCrashedRemovals(history, found, (one) => checkLifo(history, one), topFirst);
     },
   };
 }
@@ -41,7 +42,7 @@ type Task = { readonly values: readonly Interval[] } | { readonly op: number };
 function checkLifo(history: History, container: Container): FastResult {
   const hollow = checkEmpties(history, container);
   if (hollow !== undefined) return hollow;
-  const values = container.intervals.sort(
+  const values = container.intervals.toSorted(
     (a, b) => a.insertTo - b.insertTo || a.removeFrom - b.removeFrom,
   );
   const order: number[] = [];

@@ -6,8 +6,10 @@
  */
 import { type History, NEVER } from '../history/columns.ts';
 import { compareNumbers, type Exact, isNumber } from '../history/numbers.ts';
+import { withCrashedRemovals } from './crashed-removals.ts';
 import { type FastPath, type FastResult, notApplicable, violation } from './fast-path.ts';
 import {
+  type Container,
   CoveredGaps,
   covering,
   type Interval,
@@ -24,14 +26,27 @@ export function priority(): FastPath {
 function checkPriority(history: History): FastResult {
   const found = intervalsOf(history, { insert: 'enqueue', remove: 'dequeue' });
   if (!isContainer(found)) return found;
-  if (found.crashedRemovals.length > 0) return notApplicable('a dequeue crashed');
-  const rank = (interval: Interval): Exact =>
-    history.dictionaries.values.at(interval.value) as Exact;
+  const rank = (interval: Interval): Exact => rankOf(history, interval);
   if (!found.intervals.every((interval) => isNumber(rank(interval)))) {
     return notApplicable('a value is not a number');
   }
+  found.intervals.sort((a, b) => compareNumbers(rank(a), rank(b)));
+  return withCrashedRemovals(
+    history,
+    found,
+    (container) => checkAscending(history, container),
+    (a, b) => compareNumbers(rank(a.interval), rank(b.interval)),
+  );
+}
+
+const rankOf = (history: History, { value }: Interval): Exact =>
+  history.dictionaries.values.at(value) as Exact;
+
+/** The intervals are sorted by their values. */
+function checkAscending(history: History, found: Container): FastResult {
   const { start, end } = history;
-  const intervals = found.intervals.sort((a, b) => compareNumbers(rank(a), rank(b)));
+  const rank = (interval: Interval): Exact => rankOf(history, interval);
+  const intervals = found.intervals.map((interval) => ({ ...interval }));
   const covered = new CoveredGaps(found.lastGap);
   const events: Event[] = [];
   const lesser: Interval[] = [];

@@ -9,7 +9,14 @@ import { Heap } from '../../base/heap.ts';
 import { type History, NEVER, Outcome } from '../history/columns.ts';
 import type { Exact } from '../history/numbers.ts';
 import { firstInversion } from './blocks.ts';
-import { type FastPath, type FastResult, notApplicable, violation } from './fast-path.ts';
+import {
+  contradiction,
+  type FastPath,
+  type FastResult,
+  notApplicable,
+  violation,
+} from './fast-path.ts';
+import { checkGrowth } from './growth.ts';
 
 export function unitCounter(init: Exact): FastPath {
   return {
@@ -56,12 +63,12 @@ class UnitCounter {
         last === first
           ? `an increment returned ${last}, which had been read before`
           : `${last} was returned after ${first}`;
-      return this.#refute(inversion, why);
+      return this.#contradiction(inversion, why);
     }
     for (let at = 1; at < placed.length; at++) {
       const [a, b] = [placed[at - 1] as Placed, placed[at] as Placed];
       if (a.value !== b.value || !b.isIncrement) continue;
-      return this.#refute([a.op, b.op], `two increments both returned ${a.value}`);
+      return this.#contradiction([a.op, b.op], `two increments both returned ${a.value}`);
     }
     return this.#fill();
   }
@@ -161,8 +168,15 @@ class UnitCounter {
     return this.#refute([...this.#placed.slice(0, at + 1).map((item) => item.op), op], why);
   }
 
-  /** Other reads are left out, because they change nothing. */
+  #contradiction(core: readonly number[], why: string): FastResult {
+    const changes = new Set(this.#changes);
+    return contradiction(this.#history, core, why, (op) => changes.has(op));
+  }
+
+  /** The bounds usually have a much smaller proof. Otherwise only other reads are left out, because they change nothing. */
   #refute(kept: readonly number[], why: string): FastResult {
+    const bounded = checkGrowth(this.#history, this.#init);
+    if (bounded.verdict === 'non-linearizable') return bounded;
     return violation(this.#history, [...kept, ...this.#changes], why);
   }
 }

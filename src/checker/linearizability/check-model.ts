@@ -92,7 +92,8 @@ function anomalyOf(part: PartitionResult, model: Model, word: NodeWord): Anomaly
   const others = together.length - MAX_NAMED;
   const named =
     others > 1 ? [`${formatCount(others)} other operations`, ...together.slice(others)] : together;
-  const against = named.length === 0 ? '' : `; it contradicts ${named.join(', ')}`;
+  const relation = explanation?.isExcerpt === true ? 'comes after' : 'contradicts';
+  const against = named.length === 0 ? '' : `; it ${relation} ${named.join(', ')}`;
   return {
     kind: 'non-linearizable',
     ...(why === undefined ? inClauses(misfit, against) : inClauses(why, `: ${misfit}`, against)),

@@ -43,6 +43,8 @@ export interface Explanation {
   })[];
   /** True if every call of the core is needed; false if the budget ended before that was certain. */
   readonly isIrreducible: boolean;
+  /** The budget ended while the core was still large. `core` then has only its last calls, which need not contradict each other. */
+  readonly isExcerpt: boolean;
   /** True if another engine also refuted the core. */
   readonly isConfirmed: boolean;
   readonly confirmedBy: ExactEngine | undefined;

@@ -40,7 +40,7 @@ export interface CheckOptions {
 interface PartCommon {
   /** The history's key and the model's part, if they exist. */
   readonly key: string;
-  /** The method that decided: `jit`, `wgl`, `plain`, or the name of a fast path. */
+  /** The method that decided: `jit`, `wgl`, `plain`, `window`, or the name of a fast path. */
   readonly engine: string;
   readonly operations: number;
   readonly crashed: number;
@@ -84,8 +84,14 @@ export interface HistoryVerdict {
 
 const FIRST_STEPS = 2000;
 const STEPS_FACTOR = 8;
+/** A longer part gets a share for each so many operations, because each search begins again with all of them. */
+const OPERATIONS_PER_SHARE = 250;
+/** A step of the search in windows is much cheaper than one of the exact search. */
+const WINDOW_SHARES = 16;
 /** Limit for the cost of explaining a violation. */
 const EXPLANATION_STEPS = 5_000_000;
+/** The same if a fast path has named the core already. */
+const CORE_STEPS = 30_000;
 
 export function check<State>(
   history: History,
@@ -114,9 +120,8 @@ export function check<State>(
     if (open.length === 0 || steps >= budget.maxSteps) break;
     if (isOver() || (effort === 'fair' && share > FIRST_STEPS && hasFailed())) break;
     for (const part of open) {
-      const maxSteps = Math.min(share, budget.maxSteps - steps);
-      if (maxSteps <= 0 || isOver()) break;
-      steps += part.run({ ...budget, maxSteps });
+      if (steps >= budget.maxSteps || isOver()) break;
+      steps += part.run({ ...budget, maxSteps: budget.maxSteps - steps }, share);
     }
   }
   const results = checks.map(({ result }) => result);
@@ -143,7 +148,8 @@ class PartCheck {
   readonly #options: CheckOptions;
   readonly #engine: ExactEngine;
   #ownEngines: Engines | undefined;
-  #wasTriedFreely = false;
+  #mayRefuteFreely = true;
+  #mayFindWindows = true;
   #crashed: number | undefined;
   #result: PartVerdict | undefined;
 
@@ -190,12 +196,12 @@ class PartCheck {
   tryFastPaths(budget: Budget): void {
     const { engine = 'auto' } = this.#options;
     if (engine !== 'auto' && engine !== 'fast') return;
-    let message = 'the model has no fast path';
+    let message: string | undefined;
     const own = this.#model.fastPaths ?? [];
     for (const path of [...own, ...unwritten(this.#model)]) {
       const found: FastResult = path.check(this.#part.history);
       if (found.verdict === 'not-applicable') {
-        if (own.includes(path)) message = `${path.name}: ${found.why}`;
+        if (own.includes(path)) message ??= `${path.name}: ${found.why}`;
         continue;
       }
       const common = this.#common(path.name, 0, 0);
@@ -210,35 +216,54 @@ class PartCheck {
       return;
     }
     if (engine === 'auto') return;
+    message ??= 'the model has no fast path';
     const progress = { passed: 0, total: this.#part.history.count };
     const common = this.#common('fast', 0, 0);
     this.#result = { ...common, verdict: 'unknown', cause: 'not-applicable', message, progress };
   }
 
-  /** Returns the steps it took. */
-  run(budget: Budget): number {
-    const { history } = this.#part;
-    const first = this.#engines.run(this.#engine, history, budget);
-    this.#result = this.#found(first.result, first.steps, budget);
-    const hasSecond = this.#options.engine === undefined || this.#options.engine === 'auto';
-    if (!hasSecond || !this.isOpen) return first.steps;
-    let { steps } = first;
-    // Its limit does not grow with the budget, so one attempt is enough.
-    if (!this.#wasTriedFreely) {
-      this.#wasTriedFreely = true;
-      const free = this.#engines.refuteFreely(history, budget);
-      steps += free.steps;
-      if (free.result !== undefined) {
-        this.#result = this.#found(free.result, steps, budget);
-        return steps;
-      }
-    }
+  /** Gives each method its share of the remaining budget, until one of them decides. Returns the steps that they took. */
+  run(left: Budget, share: number): number {
+    const ownShare = share * Math.max(1, this.#part.rows.length / OPERATIONS_PER_SHARE);
+    let steps = 0;
+    const attempt = (shares: number, method: (budget: Budget) => number): void => {
+      const maxSteps = Math.min(Math.ceil(shares * ownShare), left.maxSteps - steps);
+      if (this.isOpen && maxSteps > 0) steps += method({ ...left, maxSteps });
+    };
+    attempt(1, (budget) => this.#search(budget));
+    if ((this.#options.engine ?? 'auto') !== 'auto') return steps;
+    const hasCrashed = this.#crashed !== 0;
+    if (hasCrashed && this.#mayFindWindows)
+      attempt(WINDOW_SHARES, (budget) => this.#searchWindows(budget));
+    if (hasCrashed && this.#mayRefuteFreely) attempt(1, (budget) => this.#refuteFreely(budget));
     // With `overwritten`, some histories are easy that are hopeless without it, and the other way round. So try
     // both.
-    if (this.#model.overwrites === undefined) return steps;
-    const second = this.#engines.run('jit', history, budget, { overwritten: true });
-    this.#result = this.#found(second.result, second.steps, budget);
-    return steps + second.steps;
+    if (this.#model.overwrites !== undefined)
+      attempt(1, (budget) => this.#search(budget, { overwritten: true }));
+    return steps;
+  }
+
+  #search(budget: Budget, reductions?: Partial<Reductions>): number {
+    const { history } = this.#part;
+    const { result, steps } = this.#engines.run(this.#engine, history, budget, reductions);
+    this.#result = this.#found(result, steps, budget);
+    return steps;
+  }
+
+  #searchWindows(budget: Budget): number {
+    const { order, steps } = this.#engines.searchWindows(this.#part.history, budget);
+    this.#mayFindWindows = steps >= budget.maxSteps;
+    if (order === undefined) return steps;
+    const common = this.#common('window', steps, 0);
+    this.#result = { ...common, verdict: 'linearizable', order: this.#proven(order) };
+    return steps;
+  }
+
+  #refuteFreely(budget: Budget): number {
+    const { result, isUndecided, steps } = this.#engines.refuteFreely(this.#part.history, budget);
+    this.#mayRefuteFreely = isUndecided;
+    if (result !== undefined) this.#result = this.#found(result, steps, budget);
+    return steps;
   }
 
   #found(result: EngineResult, steps: number, budget: Budget): PartVerdict {
@@ -253,7 +278,8 @@ class PartCheck {
           .filter((state) => this.#model.step(state, op) === undefined)
           .map((state) => reasonFor(this.#model, state, op));
         const { rows, history } = this.#part;
-        const explanation = this.#explained(history, rows, blocked, budget);
+        const limits = { ...budget, maxSteps: EXPLANATION_STEPS };
+        const explanation = this.#explained(history, rows, blocked, limits);
         const violation = { blocked: rows[blocked] as number, reasons, explanation };
         return { ...common, verdict: 'non-linearizable', violation };
       }
@@ -266,10 +292,11 @@ class PartCheck {
   }
 
   /** The witness of a fast path is its only evidence for a violation, so an exact engine checks the witness. */
-  #witnessed({ history, rows, why }: Witness, budget: Budget): Violation {
+  #witnessed(witness: Witness, budget: Budget): Violation {
+    const { history, rows, why, isCore } = witness;
     const whole = rows.map((row) => this.#part.rows[row] as number);
-    const maxSteps = EXPLANATION_STEPS;
-    const { result } = this.#engines.run('jit', history, { ...budget, maxSteps });
+    const limits = { ...budget, maxSteps: isCore ? CORE_STEPS : EXPLANATION_STEPS };
+    const { result } = this.#engines.run('jit', history, limits);
     assert(result.verdict !== 'linearizable', 'a fast path refuted what the search can order', {
       model: this.#model.name,
       why,
@@ -278,8 +305,8 @@ class PartCheck {
     return {
       blocked: whole[blocked] as number,
       reasons: [why],
-      explanation: this.#explained(history, whole, blocked, budget),
-      witness: { history, rows: whole, why },
+      explanation: this.#explained(history, whole, blocked, limits),
+      witness: { ...witness, rows: whole },
     };
   }
 
@@ -287,10 +314,9 @@ class PartCheck {
     history: History,
     rows: Int32Array,
     blocked: number,
-    budget: Budget,
+    limits: Budget,
   ): CoreExplanation | undefined {
     if (this.#options.isExplained === false) return undefined;
-    const limits = { ...budget, maxSteps: EXPLANATION_STEPS };
     const explanation = explain(this.#engines, history, blocked, limits);
     const whole = (row: number): number => rows[row] as number;
     return {

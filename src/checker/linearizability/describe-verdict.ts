@@ -39,10 +39,9 @@ function describePart(part: PartVerdict, history: History, model: Model): string
   if (part.verdict === 'linearizable') return `${where}linearizable`;
   const { reasons, explanation } = part.violation;
   const lines = [`${where}not linearizable: ${reasons[0] ?? 'no order fits'}`];
-  const others =
-    part.violation.witness === undefined
-      ? 'with any outcome of the others'
-      : 'other values left out';
+  const others = isProjected(part.violation)
+    ? 'other values left out'
+    : 'with any outcome of the others';
   if (explanation !== undefined) {
     const shown = asWitnessed(history, part.violation);
     lines.push('', ...describeCore(explanation, shown, model, others));
@@ -51,17 +50,29 @@ function describePart(part: PartVerdict, history: History, model: Model): string
   return lines.join('\n');
 }
 
+/** True if a fast path has left out other values of the object to show the violation. */
+export const isProjected = ({ witness }: Violation): boolean =>
+  witness !== undefined && witness.isCore !== true;
+
+export const EXCERPT_TITLE =
+  'The budget ended before a small set of contradicting operations was found. These are the last operations up to the wrong response';
+
+function coreTitle({ core, isExcerpt }: CoreExplanation, others: string): string {
+  if (isExcerpt) return `${EXCERPT_TITLE}:`;
+  if (core.length === 1) return `This operation is impossible, ${others}:`;
+  return `These ${formatCount(core.length)} operations contradict one another, ${others}:`;
+}
+
 function describeCore(
-  { core, waysOut }: CoreExplanation,
+  explanation: CoreExplanation,
   history: History,
   model: Model,
   others: string,
 ): readonly string[] {
   const name = (row: number): string => describeOp(model, history.op(row));
+  const { core, waysOut } = explanation;
   const lines = [
-    core.length === 1
-      ? `This operation is impossible, ${others}:`
-      : `These ${formatCount(core.length)} operations contradict one another, ${others}:`,
+    coreTitle(explanation, others),
     ...drawOperations(model, history, core).map((line) => `  ${line}`),
   ];
   if (waysOut.length > 0) lines.push('', 'No order of them is legal:');
@@ -125,6 +136,7 @@ export function verdictJson<State>(
       waysOut: explanation.waysOut,
       confirmedBy: explanation.confirmedBy ?? null,
       isIrreducible: explanation.isIrreducible,
+      isExcerpt: explanation.isExcerpt,
     };
   });
   return { ...verdict, parts };

@@ -9,9 +9,10 @@ import {
   refuteFreely,
   searchJit,
 } from './jit.ts';
-import { type EngineResult, problemOf } from './problem.ts';
+import { type EngineResult, type Problem, problemOf } from './problem.ts';
 import { StateSpace } from './state-space.ts';
 import { searchWgl } from './wgl.ts';
+import { searchWindows } from './window.ts';
 
 /** `plain`: Wing, Gong and Lowe's search without any reduction. */
 export type ExactEngine = 'jit' | 'wgl' | 'plain';
@@ -21,8 +22,10 @@ export interface Run {
   readonly steps: number;
 }
 
-/** Objects with endless states, such as counters, would keep this search busy for ever. */
-const FREE_STEPS = 20_000;
+export interface WindowRun {
+  readonly order: Int32Array | undefined;
+  readonly steps: number;
+}
 
 export interface FreeRun {
   readonly result: Refutation | undefined;
@@ -49,9 +52,7 @@ export class Engines {
     reductions: Partial<Reductions> = {},
   ): Run {
     const meter = new Meter(budget);
-    this.#space.chargeTo(meter);
-    const given = engine === 'plain' ? history : (this.model.simplify?.(history) ?? history);
-    const problem = problemOf(this.#space, given, engine !== 'plain');
+    const problem = this.#problemOf(history, meter, engine !== 'plain');
     const result =
       engine === 'jit'
         ? searchJit(problem, meter, { ...this.#reductions, ...reductions })
@@ -64,12 +65,22 @@ export class Engines {
    * `isUndecided`: the search did not come to an end.
    */
   refuteFreely(history: History, budget: Budget): FreeRun {
-    const maxSteps = Math.min(budget.maxSteps, FREE_STEPS);
-    const meter = new Meter({ ...budget, maxSteps });
-    this.#space.chargeTo(meter);
-    const problem = problemOf(this.#space, this.model.simplify?.(history) ?? history);
-    const result = refuteFreely(problem, meter, this.#reductions);
-    const isUndecided = result === undefined && meter.steps >= maxSteps;
+    const meter = new Meter(budget);
+    const result = refuteFreely(this.#problemOf(history, meter), meter, this.#reductions);
+    const isUndecided = result === undefined && meter.steps >= budget.maxSteps;
     return { result, isUndecided, steps: meter.steps };
+  }
+
+  /** A quick attempt to find an order of a history with many crashed operations. Without an order the history may be good or bad. */
+  searchWindows(history: History, budget: Budget): WindowRun {
+    const meter = new Meter(budget);
+    const order = searchWindows(this.#problemOf(history, meter), meter);
+    return { order, steps: meter.steps };
+  }
+
+  #problemOf(history: History, meter: Meter, isReduced = true): Problem {
+    this.#space.chargeTo(meter);
+    const given = isReduced ? (this.model.simplify?.(history) ?? history) : history;
+    return problemOf(this.#space, given, isReduced);
   }
 }

@@ -21,6 +21,11 @@ const ATTEMPT_STEPS = 3_000;
 const LAST_STEPS = 100_000;
 /** Without reductions a search can run for a very long time, so the confirmation has a limit. */
 const CONFIRMATION_STEPS = 300_000;
+/** Objects with endless states, such as counters, would keep the search with free crashed operations busy for ever. */
+const FREE_STEPS = 20_000;
+/** If a core is not minimal and has more operations, only an excerpt of it is shown. */
+const LARGEST_CORE = 40;
+const EXCERPT = 12;
 
 /** Operations are rows of the history that was explained. */
 export interface CoreExplanation {
@@ -34,6 +39,8 @@ export interface CoreExplanation {
   readonly waysOut: readonly WayOut[];
   /** True if every operation of the core is needed; false if the budget ended before that was certain. */
   readonly isIrreducible: boolean;
+  /** The budget ended while the core was still large. `core` then has only its last operations, which need not contradict each other. */
+  readonly isExcerpt: boolean;
   /** The other engine that found the same, if one finished within its budget. */
   readonly confirmedBy: ExactEngine | undefined;
   readonly steps: number;
@@ -58,16 +65,26 @@ export function explain(
   const core = relaxAll(prefix, oracle);
   const required = completed(core);
   const isIrreducible = oracle.undecided === 0 && !oracle.isSpent;
+  const isExcerpt = !isIrreducible && required.length > LARGEST_CORE;
+  const confirmedBy = oracle.confirm(core);
+  // The walk tries only one crashed operation at a time, so it would mislead where an engine is overwhelmed by their number.
+  const hasWays = !isExcerpt && (isIrreducible || confirmedBy !== undefined);
   return {
     blocked: last,
     // A prefix has the first rows of its history: rows are in the order of invocation.
     prefix: completed(prefix),
-    core: required,
-    waysOut: waysOut(engines.model, core, required),
+    core: isExcerpt ? lastToEnd(core, required) : required,
+    waysOut: hasWays ? waysOut(engines.model, core, required) : [],
     isIrreducible,
-    confirmedBy: oracle.confirm(core),
+    isExcerpt,
+    confirmedBy,
     steps: oracle.steps,
   };
+}
+
+function lastToEnd({ end }: History, rows: readonly number[]): number[] {
+  const byEnd = rows.toSorted((a, b) => (end[a] as number) - (end[b] as number));
+  return byEnd.slice(-EXCERPT).sort((a, b) => a - b);
 }
 
 class Oracle {
@@ -96,7 +113,8 @@ class Oracle {
 
   #isRefutedFreely(history: History): boolean {
     if (this.#hasEndlessStates || this.isSpent) return false;
-    const { result, isUndecided, steps } = this.#engines.refuteFreely(history, this.#budget);
+    const limits = { ...this.#budget, maxSteps: FREE_STEPS };
+    const { result, isUndecided, steps } = this.#engines.refuteFreely(history, limits);
     this.steps += steps + history.count;
     this.#hasEndlessStates = isUndecided;
     return result !== undefined;
@@ -108,7 +126,11 @@ class Oracle {
 
   confirm(history: History): ExactEngine | undefined {
     return (['wgl', 'plain'] as const).find((engine) => {
-      const verdict = this.#run(engine, history, CONFIRMATION_STEPS);
+      const verdict = this.#run(
+        engine,
+        history,
+        Math.min(CONFIRMATION_STEPS, this.#budget.maxSteps),
+      );
       assert(verdict !== 'linearizable', 'the operations of an explanation have an order', {
         engine,
       });

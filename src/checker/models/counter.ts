@@ -1,5 +1,6 @@
 /** Counters: `add` amount, `increment` → the new value, `read` → the value. */
 
+import { growth } from '../fast/growth.ts';
 import { unitCounter } from '../fast/unit-counter.ts';
 import type { Op } from '../history/columns.ts';
 import { addNumbers, type Exact, plainNumber } from '../history/numbers.ts';
@@ -30,7 +31,7 @@ export function counterModel(options: CounterOptions = {}): Model<Exact> {
       return op.outcome === 'info' || op.f === 'add' || op.output === result ? result : undefined;
     },
     pure: (op) => op.f === 'read' || (op.f === 'add' && op.input === 0),
-    fastPaths: [unitCounter(init)],
+    fastPaths: [unitCounter(init), growth(init)],
     describe: (op) => {
       const ending = op.outcome === 'ok' ? '' : ` (${op.outcome})`;
       if (op.f === 'add') return `add ${show(op.input)}${ending}`;

@@ -1,6 +1,7 @@
 /** Registers: `write` value, `read`, and `cas` [from, to]. */
 
 import { ownMember } from '../../base/own-member.ts';
+import { overwritten } from '../fast/overwritten.ts';
 import { zones } from '../fast/zones.ts';
 import { type History, type Op, Outcome } from '../history/columns.ts';
 import { ABSENT, canonicalText, isSameValue, NULL, shownValue as show } from '../history/values.ts';
@@ -73,7 +74,7 @@ export function casRegisterModel(options: CasRegisterOptions = {}): Model<Primit
     overwrites: (later, earlier) => later.f === 'write' && earlier.f === 'write',
     observesFailure: (op) => op.f === 'cas' && failedCas === 'observed',
     simplify: (history) => mergeUnnamed(history, init),
-    fastPaths: [zones({ init, nilReads, failedCas })],
+    fastPaths: [zones({ init, nilReads, failedCas }), overwritten({ init, nilReads })],
     describe: describeRegisterOp,
     reason: (state, op) => {
       if (op.f === 'read') return `the register holds ${showState(state)}, not ${show(op.output)}`;

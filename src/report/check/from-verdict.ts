@@ -3,7 +3,7 @@
 import { type History, NEVER } from '../../checker/history/columns.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import type { HistoryVerdict, PartVerdict } from '../../checker/linearizability/decide.ts';
-import { asWitnessed } from '../../checker/linearizability/describe-verdict.ts';
+import { asWitnessed, isProjected } from '../../checker/linearizability/describe-verdict.ts';
 import { describeOp, type Model } from '../../checker/models/model.ts';
 import type { CheckPageInput, PageOperation, PagePart, PageStep, PageWayOut } from './input.ts';
 
@@ -89,19 +89,21 @@ function pagePart(part: PartVerdict, { history, model }: OperationDescriber): Pa
       const { reasons, explanation, witness, blocked } = part.violation;
       const core = explanation?.core ?? [];
       const due = explanation?.blocked ?? blocked;
-      const isProjected = witness !== undefined;
       const inWays = (explanation?.waysOut ?? []).flatMap(({ order, next }) => [...order, next]);
       // The reason of a fast path is about its witness.
-      const inReason = witness === undefined ? [blocked] : witness.rows.subarray(0, MAX_NAMED);
-      const mentioned = [...inReason, ...inWays];
+      const inReason = isProjected(part.violation)
+        ? witness?.rows.subarray(0, MAX_NAMED)
+        : [blocked];
+      const mentioned = [...(inReason ?? []), ...inWays];
       const named = [...new Set(mentioned)].filter((row) => !core.includes(row));
       return {
         ...common,
         verdict: 'non-linearizable',
         // A fast path's reason is about values; the search's is about the operation that is due.
-        reasons: isProjected
-          ? reasons
-          : reasons.map((reason) => `${describer.text(blocked)}: ${reason}`),
+        reasons:
+          witness !== undefined
+            ? reasons
+            : reasons.map((reason) => `${describer.text(blocked)}: ${reason}`),
         blocked: due,
         core: core.map((row) => describer.operation(row)),
         named: named.map((row) => describer.operation(row)),
@@ -114,7 +116,8 @@ function pagePart(part: PartVerdict, { history, model }: OperationDescriber): Pa
         }),
         confirmedBy: explanation?.confirmedBy ?? null,
         isIrreducible: explanation?.isIrreducible ?? false,
-        isProjected,
+        isExcerpt: explanation?.isExcerpt ?? false,
+        isProjected: isProjected(part.violation),
       };
     }
     case 'unknown': {

@@ -68,6 +68,7 @@ export type PagePart = PartCommon &
         readonly blocked: number;
         readonly confirmedBy: string | null;
         readonly isIrreducible: boolean;
+        readonly isExcerpt: boolean;
         /** True if other values of the object were left out to show the violation. */
         readonly isProjected: boolean;
       }

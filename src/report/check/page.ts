@@ -2,7 +2,9 @@
  * The verdict on one history as one self-contained HTML file that needs no script: the operations that
  * contradict each other and why no order is legal, or the order that was found.
  */
+
 import { counted, formatCount } from '../../base/counted.ts';
+import { EXCERPT_TITLE } from '../../checker/linearizability/describe-verdict.ts';
 import { type Html, html } from '../html.ts';
 import { type Headline, headline, renderPage } from '../page.ts';
 import { verdictIcon } from '../verdict-badge.ts';
@@ -101,9 +103,12 @@ function violation(part: Part<'non-linearizable'>): Html {
     blocked,
     confirmedBy,
     isIrreducible,
+    isExcerpt,
     isProjected,
   } = part;
   const others = isProjected ? 'with other values left out' : 'with any outcome of the others';
+  const title = isExcerpt ? EXCERPT_TITLE : `${coreTitle(core.length)}, ${others}`;
+  const label = isExcerpt ? 'The last operations' : 'The operations that contradict one another';
   const bars = [
     ...core.map((operation) => {
       return { operation, kind: operation.row === blocked ? 'blocked' : 'core' } as const;
@@ -117,7 +122,7 @@ function violation(part: Part<'non-linearizable'>): Html {
   ];
   return html`<section class="part">${heading(part)}
 <p class="why">${reasons[0] ?? 'No order fits.'}</p>
-${core.length === 0 ? '' : html`<h3>${coreTitle(core.length)}, ${others}</h3>${drawLanes({ bars, isWhole: true, label: 'The operations that contradict one another' })}`}
+${core.length === 0 ? '' : html`<h3>${title}</h3>${drawLanes({ bars, isWhole: true, label })}`}
 ${ways(waysOut)}
 <p class="quiet">${proof.join('; ')}.</p>
 ${

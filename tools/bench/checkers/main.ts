@@ -20,6 +20,7 @@ import { benchCores, benchRecorded } from './recorded.ts';
 import { benchSizes } from './sizes.ts';
 import { hiddenAnomalies } from './transactions.ts';
 import type { TransactionsResult } from './transactions-run.ts';
+import { benchUnanswered } from './unanswered.ts';
 
 const RUNS = scaled(3);
 
@@ -28,6 +29,8 @@ const { values: flags, positionals } = parseArgs({
   options: {
     data: { type: 'string' },
     porcupine: { type: 'string' },
+    seed: { type: 'string' },
+    only: { type: 'string' },
     json: { type: 'boolean' },
   },
 });
@@ -144,6 +147,7 @@ const sections: Readonly<Record<string, () => Goal[] | Promise<Goal[]>>> = {
   recorded: () => fromIndex('recorded', (index) => benchRecorded(index, flags.porcupine, print)),
   cores: () => fromIndex('cores', (index) => benchCores(index, print)),
   generated,
+  unanswered: () => benchUnanswered(flags, print),
   transactions,
   million,
 };

@@ -14,6 +14,7 @@ import {
   type Reductions,
 } from '../../../../src/checker/linearizability/jit.ts';
 import { Monitor } from '../../../../src/checker/linearizability/monitor.ts';
+import { validateLinearization } from '../../../../src/checker/linearizability/validate-linearization.ts';
 import { drawEvents, type Subject } from './objects.ts';
 import { isLinearizable } from './oracle.ts';
 
@@ -98,6 +99,12 @@ export function fuzz(
     if (isGood && parts.some((part) => isRefutedFreely(model, part.history))) {
       verdicts.push({ name: 'free crashes', ...auto, verdict: 'non-linearizable' });
     }
+    // Small histories never reach this search by themselves.
+    const orders = (ordinal % 4 === 0 ? parts : []).map(
+      (part) => new Engines(model).searchWindows(part.history, DEFAULT_BUDGET).order,
+    );
+    if (orders.some((order, at) => order && validateLinearization(model, parts[at].history, order)))
+      verdicts.push({ name: 'window', ...auto, verdict: 'a wrong order' });
     // The portfolio may have asked it just now.
     if (asked !== undefined && asked.name !== name) {
       runs.set(asked.name, (runs.get(asked.name) ?? 0) + 1);

@@ -188,8 +188,9 @@ function priorities(): Running {
   return {
     ask: (prng) => {
       if (prng.int(0, 1) === 1) return { f: 'dequeue' };
-      let value = prng.int(1, 30);
-      while (used.has(value)) value = prng.int(1, 30);
+      const most = Math.max(30, 3 * used.size);
+      let value = prng.int(1, most);
+      while (used.has(value)) value = prng.int(1, most);
       used.add(value);
       return { f: 'enqueue', value };
     },
