@@ -2,9 +2,10 @@
  * Refutes histories of a counter that never goes down. A response must not be above the sum of all additions that have begun. It must
  * not be below an earlier response plus the additions that were acknowledged in between.
  */
+
+import { sortByEnd } from '../history/by-end.ts';
 import { type History, NEVER, Outcome } from '../history/columns.ts';
 import type { Exact } from '../history/numbers.ts';
-import { sortByEnd } from '../linearizability/problem.ts';
 import { contradiction, type FastPath, type FastResult, notApplicable } from './fast-path.ts';
 
 /** A response is compared with so many of the latest earlier responses. */

@@ -1,12 +1,12 @@
 /** Finds a read of a register whose value had certainly been overwritten. A search would first try all orders before that read. */
+
+import { sortByEnd } from '../history/by-end.ts';
 import { type History, NEVER, Outcome } from '../history/columns.ts';
 import { ABSENT, canonicalText, NULL } from '../history/values.ts';
-import { sortByEnd } from '../linearizability/problem.ts';
-import type { Primitive } from '../models/model.ts';
 import { type FastPath, type FastResult, notApplicable, violation } from './fast-path.ts';
 
 export interface OverwrittenOptions {
-  readonly init: Primitive;
+  readonly init: unknown;
   readonly nilReads: 'any' | 'value';
 }
 

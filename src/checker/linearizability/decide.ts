@@ -88,6 +88,8 @@ const STEPS_FACTOR = 8;
 const OPERATIONS_PER_SHARE = 250;
 /** A step of the search in windows is much cheaper than one of the exact search. */
 const WINDOW_SHARES = 16;
+/** After that the search in windows gives up, so that the exact search keeps most of the budget for a violation. */
+const WINDOW_STEPS_PER_OPERATION = 1000;
 /** Limit for the cost of explaining a violation. */
 const EXPLANATION_STEPS = 5_000_000;
 /** The same if a fast path has named the core already. */
@@ -251,7 +253,9 @@ class PartCheck {
   }
 
   #searchWindows(budget: Budget): number {
-    const { order, steps } = this.#engines.searchWindows(this.#part.history, budget);
+    const { history } = this.#part;
+    const maxSteps = Math.min(budget.maxSteps, WINDOW_STEPS_PER_OPERATION * history.count);
+    const { order, steps } = this.#engines.searchWindows(history, { ...budget, maxSteps });
     this.#mayFindWindows = steps >= budget.maxSteps;
     if (order === undefined) return steps;
     const common = this.#common('window', steps, 0);

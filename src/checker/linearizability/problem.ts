@@ -2,6 +2,7 @@
  * The input of an exact engine: the operations of one part of a history that can matter, with their classes,
  * and the order of their returns.
  */
+import { sortByEnd } from '../history/by-end.ts';
 import { type History, NEVER, Outcome } from '../history/columns.ts';
 import type { UnknownCause } from './budget.ts';
 import type { StateSpace } from './state-space.ts';
@@ -81,43 +82,4 @@ export function problemOf(
   }
   const returns = sortByEnd(end, count);
   return { space, history, count, row, classOf, start, end, isPure, returns, hint };
-}
-
-const INDEX_FACTOR = 1 << 21;
-
-/** Completed operations by their end. Keys that carry the index sort natively. */
-export function sortByEnd(end: Int32Array, count: number): Int32Array {
-  let completed = 0;
-  for (let at = 0; at < count; at++) if (end[at] !== NEVER) completed++;
-  const order = new Int32Array(completed);
-  if (count > INDEX_FACTOR) {
-    let next = 0;
-    for (let at = 0; at < count; at++) if (end[at] !== NEVER) order[next++] = at;
-    return order.sort((a, b) => (end[a] as number) - (end[b] as number));
-  }
-  if (completed < 200) return insertByEnd(order, end, count);
-  const keys = new Float64Array(completed);
-  let next = 0;
-  for (let at = 0; at < count; at++) {
-    if (end[at] !== NEVER) keys[next++] = (end[at] as number) * INDEX_FACTOR + at;
-  }
-  keys.sort();
-  for (let at = 0; at < completed; at++) order[at] = (keys[at] as number) % INDEX_FACTOR;
-  return order;
-}
-
-/** The ends are nearly in the order of the starts, so only a few operations have to move, and not far. */
-function insertByEnd(order: Int32Array, end: Int32Array, count: number): Int32Array {
-  let size = 0;
-  for (let at = 0; at < count; at++) {
-    const rank = end[at] as number;
-    if (rank === NEVER) continue;
-    let place = size++;
-    while (place > 0 && (end[order[place - 1] as number] as number) > rank) {
-      order[place] = order[place - 1] as number;
-      place--;
-    }
-    order[place] = at;
-  }
-  return order;
 }
