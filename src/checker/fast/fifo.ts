@@ -158,7 +158,12 @@ class Fifo {
       a.remove === undefined || a.isLost
         ? `${first} went in before ${second}, which came out while ${first} never did`
         : `${first} went in before ${second} but came out after it`;
-    return violation(this.#history, this.#rowsOf([a, b]), why);
+    const isUnexplained =
+      this.#container.crashedRemovals.length > 0 && (a.remove === undefined || a.isLost);
+    const crashed = isUnexplained
+      ? ', and too few unanswered dequeues had begun to have taken it'
+      : '';
+    return violation(this.#history, this.#rowsOf([a, b]), why + crashed);
   }
 
   /** A lost value stays inside only because the earlier lost values need the earlier crashed dequeues, so those belong to its proof. */

@@ -66,18 +66,15 @@ export function explain(
   const required = completed(core);
   const isIrreducible = oracle.undecided === 0 && !oracle.isSpent;
   const isExcerpt = !isIrreducible && required.length > LARGEST_CORE;
-  const confirmedBy = oracle.confirm(core);
-  // The walk tries only one crashed operation at a time, so it would mislead where an engine is overwhelmed by their number.
-  const hasWays = !isExcerpt && (isIrreducible || confirmedBy !== undefined);
   return {
     blocked: last,
     // A prefix has the first rows of its history: rows are in the order of invocation.
     prefix: completed(prefix),
     core: isExcerpt ? lastToEnd(core, required) : required,
-    waysOut: hasWays ? waysOut(engines.model, core, required) : [],
+    waysOut: isExcerpt ? [] : waysOut(engines.model, core, required),
     isIrreducible,
     isExcerpt,
-    confirmedBy,
+    confirmedBy: oracle.confirm(core),
     steps: oracle.steps,
   };
 }

@@ -5,13 +5,12 @@
  */
 
 import { type History, NEVER } from '../history/columns.ts';
-import { describeOp, type Model, reasonFor } from '../models/model.ts';
+import { identify, type Model, reasonFor } from '../models/model.ts';
 
 /** A legal beginning of the core that cannot continue. */
 export interface WayOut {
   /**
-   * May contain operations outside the core. They are added only where they make the due operation legal at
-   * once.
+   * May contain operations outside the core. They are added only where they make the due operation legal.
    */
   readonly order: readonly number[];
   /** The operation that is due and not legal. */
@@ -22,6 +21,13 @@ export interface WayOut {
 
 const MAX_WAYS = 8;
 const MAX_VISITS = 2_000;
+const MAX_STATES = 100;
+
+/** Operations outside the core, and the state after them. */
+interface Detour {
+  readonly rows: readonly number[];
+  readonly next: unknown;
+}
 
 /** `core`: rows of the history that must all be in the order. All other operations are treated as crashed. */
 export function waysOut(model: Model, history: History, core: readonly number[]): WayOut[] {
@@ -63,27 +69,43 @@ class Walk {
       this.explore(next, [...order, row], rest);
     }
     const due = candidates.find((row) => end[row] === firstEnd) as number;
-    for (const { row, next } of this.#helpful(state, order, due, firstEnd)) {
+    const { detours, isComplete } = this.#detours(state, order, due, firstEnd);
+    for (const { rows, next } of detours) {
       isStuck = false;
-      this.explore(next, [...order, row], left);
+      this.explore(next, [...order, ...rows], left);
     }
-    if (!isStuck || this.ways.length >= MAX_WAYS) return;
+    if (!isStuck || !isComplete || this.ways.length >= MAX_WAYS) return;
     const reason = reasonFor(this.#model, state, this.#history.op(due));
     this.ways.push({ order, next: due, reason });
   }
 
-  /** Operations that may have happened and would make the due operation legal. Of equal ones only the first. */
-  #helpful(state: unknown, order: readonly number[], due: number, firstEnd: number) {
-    const found = new Map<string, { readonly row: number; readonly next: unknown }>();
-    if (this.#step(state, due) !== undefined) return [];
-    for (const row of this.#maybes) {
-      if ((this.#history.start[row] as number) > firstEnd || order.includes(row)) continue;
-      const name = describeOp(this.#model, this.#history.op(row));
-      const next = this.#step(state, row);
-      if (next === undefined || found.has(name) || this.#step(next, due) === undefined) continue;
-      found.set(name, { row, next });
+  /**
+   * The shortest sequences of operations that may have happened and would make the due operation legal. Of those that lead to one state,
+   * only the first counts. `isComplete` is false if there were too many to try.
+   */
+  #detours(state: unknown, order: readonly number[], due: number, firstEnd: number) {
+    const detours: Detour[] = [];
+    if (this.#step(state, due) !== undefined) return { detours, isComplete: true };
+    const { start } = this.#history;
+    const unused = this.#maybes.filter(
+      (row) => (start[row] as number) <= firstEnd && !order.includes(row),
+    );
+    const seen = new Set([identify(this.#model, state)]);
+    const queue: Detour[] = [{ rows: [], next: state }];
+    for (const { rows, next: before } of queue) {
+      if (detours.length > 0 && rows.length > 0) break;
+      if (seen.size > MAX_STATES) return { detours, isComplete: false };
+      for (const row of unused) {
+        const next = rows.includes(row) ? undefined : this.#step(before, row);
+        if (next === undefined || seen.has(identify(this.#model, next))) continue;
+        seen.add(identify(this.#model, next));
+        (this.#step(next, due) === undefined ? queue : detours).push({
+          rows: [...rows, row],
+          next,
+        });
+      }
     }
-    return [...found.values()];
+    return { detours, isComplete: true };
   }
 
   #step(state: unknown, row: number): unknown {

@@ -4,7 +4,10 @@ import { prngStream } from '../../../../src/base/prng.ts';
 import { type HistoryEvent, historyOf } from '../../../../src/checker/history/builder.ts';
 import type { History } from '../../../../src/checker/history/columns.ts';
 import { check } from '../../../../src/checker/linearizability/decide.ts';
+import { describeVerdict } from '../../../../src/checker/linearizability/describe-verdict.ts';
+import { counterModel } from '../../../../src/checker/models/counter.ts';
 import { casRegisterModel } from '../../../../src/checker/models/register.ts';
+import { scripted } from './script.ts';
 
 /** One register with five values. Its last read answers null, which is the initial value. */
 function staleRead(refused: number): History {
@@ -45,4 +48,15 @@ describe('a stale read among many operations without an answer', () => {
     expect(explanation?.core).toHaveLength(2);
     expect(explanation?.isIrreducible).toBe(true);
   });
+});
+
+test('an explanation does not blame a read that several unanswered operations make legal', () => {
+  const history = scripted(
+    '0> add 1; 0<; 1> add 10; 1?; 2> add 100; 2?; 3> read; 3< 11; 3> read; 3< 101',
+  );
+  const text = describeVerdict(check(history, counterModel()), history, counterModel());
+  expect(text).toContain(
+    'after perhaps add 1, perhaps add 10 (info), read → 11: read → 101 has to be next',
+  );
+  expect(text).not.toContain('read → 11 has to be next');
 });
