@@ -52,30 +52,54 @@ const textsOf = (body: Buffer): string[] =>
 const countIn = (body: Buffer, at: number): number =>
   at + 2 <= body.length ? body.readUInt16BE(at) : 0;
 
+/** The sizes of `smallint`, `integer` and `bigint`, by the numbers of these types. */
+const INTEGER_BYTES: Readonly<Record<number, number>> = { 21: 2, 23: 4, 20: 8 };
+/** `text` and `varchar` */
+const TEXT_TYPES = [25, 1043];
+
+/** psycopg 3 and asyncpg send integers in binary form. A failure finds its statements by their values. */
+function binaryText(bytes: Buffer, type = 0): string {
+  if (TEXT_TYPES.includes(type)) return bytes.toString();
+  if (INTEGER_BYTES[type] !== bytes.length) return `\\x${bytes.toString('hex')}`;
+  return `${bytes.length === 8 ? bytes.readBigInt64BE() : bytes.readIntBE(0, bytes.length)}`;
+}
+
+/** A list of the numbers of types that begins with its length. */
+function typesIn(body: Buffer, from: number): number[] {
+  const count = Math.min(countIn(body, from), (body.length - from - 2) >> 2);
+  return Array.from({ length: count }, (_, index) => body.readUInt32BE(from + 2 + 4 * index));
+}
+
+/** The position behind the two texts with which Parse and Bind begin. */
+const behindNames = (body: Buffer): number => body.indexOf(0, body.indexOf(0) + 1) + 1;
+
 /** A list of values that begins with its length, as far as the head of its message has them. */
 function valuesIn(
   body: Buffer,
   from: number,
   isBinary: (index: number, bytes: Buffer) => boolean,
+  types: readonly number[] = [],
 ): string[] {
   const values: string[] = [];
   for (let at = from + 2; values.length < countIn(body, from) && at + 4 <= body.length; ) {
     const sizeBytes = body.readInt32BE(at);
     const bytes = body.subarray(at + 4, at + 4 + Math.max(0, sizeBytes));
-    const text = isBinary(values.length, bytes) ? `\\x${bytes.toString('hex')}` : bytes.toString();
+    const text = isBinary(values.length, bytes)
+      ? binaryText(bytes, types[values.length])
+      : bytes.toString();
     values.push(sizeBytes < 0 ? 'NULL' : text);
     at += 4 + bytes.length;
   }
   return values;
 }
 
-function parametersOf(bind: Buffer): Record<string, string> {
-  const formatsAt = bind.indexOf(0, bind.indexOf(0) + 1) + 1;
+function parametersOf(bind: Buffer, types?: readonly number[]): Record<string, string> {
+  const formatsAt = behindNames(bind);
   const formats = countIn(bind, formatsAt);
   // One format applies to all values, and none means text.
   const isBinary = (index: number): boolean =>
     countIn(bind, formatsAt + 2 * Math.min(index + 1, formats)) === 1;
-  const values = valuesIn(bind, formatsAt + 2 + 2 * formats, isBinary);
+  const values = valuesIn(bind, formatsAt + 2 + 2 * formats, isBinary, types);
   return Object.fromEntries(values.map((value, index) => [`$${index + 1}`, value]));
 }
 
@@ -105,6 +129,8 @@ export const errorField = (body: Buffer, code: string): string | undefined =>
 interface Statement {
   readonly text: string;
   readonly isRead: boolean;
+  /** The types of its parameters, as the client has declared them or the server has described them. */
+  types?: readonly number[];
 }
 
 export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => {
@@ -114,6 +140,8 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
   /** The locks of the session that outlast its transactions. */
   let advisoryLocks = 0;
   const prepared = new Map<string, Statement>();
+  /** The statements for whose descriptions the client waits. */
+  const described: (Statement | undefined)[] = [];
   /** The server ends each batch of requests with ReadyForQuery. This has the last write of each, beginning with the handshake. */
   const unanswered: (string | undefined)[] = [undefined];
   /** The server answers a request for encryption with a single byte. */
@@ -139,13 +167,16 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
       if (type === 'P') {
         // A statement that is forgotten counts as a write.
         if (prepared.size >= MOST_REQUESTS) prepared.clear();
-        prepared.set(first, statementOf(second, 1));
+        const types = body.length < HEAD_BYTES ? typesIn(body, behindNames(body)) : [];
+        prepared.set(first, { ...statementOf(second, 1), types });
+      } else if (type === 'D' && first.startsWith('S')) {
+        if (described.length < MOST_REQUESTS) described.push(prepared.get(first.slice(1)));
       } else if (type === 'Q' || type === 'B') {
         const statement = type === 'Q' ? statementOf(first, 0) : prepared.get(second);
         const { text = second, isRead = false } = statement ?? {};
         message(
           isHidden ? text.split(' ', 1).join() : text,
-          type === 'B' ? parametersOf(body) : {},
+          type === 'B' ? parametersOf(body, statement?.types) : {},
         );
         if (/advisory_lock/i.test(text)) advisoryLocks++;
         if (/advisory_unlock/i.test(text)) advisoryLocks = Math.max(0, advisoryLocks - 1);
@@ -172,8 +203,12 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
       const body = yield* readBody();
       if (type === 'D') {
         if (rows.length <= rowsMax) rows.push(rows.length < rowsMax ? rowOf(body) : '…');
+      } else if (type === 't') {
+        const statement = described.shift();
+        if (statement !== undefined) statement.types = typesIn(body, 0);
       } else if (type === 'E') {
         hasFailed = true;
+        described.length = 0;
         rows.length = 0;
         message(`ERROR ${errorField(body, 'C')}: ${errorField(body, 'M')}`);
       } else if (type === 'C') {

@@ -76,6 +76,19 @@ test('a result is shown with its first rows', () => {
   ]);
 });
 
+const TYPES = '\0\x03\0\0\0\x15\0\0\0\x19\0\0\x02\xbc';
+const parse = (types: string) => frame('P', `s\0INSERT\0${types}`);
+
+test.each([
+  ['the client has declared', [parse(TYPES), frame('1', '')]],
+  ['the server has described', [parse('\0\0') + frame('D', 'Ss\0'), frame('t', TYPES)]],
+])('binary integers and texts are shown by the types that %s', (_, prepare) => {
+  const values = '\0\x03\0\0\0\x02\xff\xfe\0\0\0\x02ab\0\0\0\x04\x3f\x80\0\0';
+  const bind = frame('B', `\0s\0\0\x01\0\x01${values}\0\0`);
+  const { texts } = follow(postgresProtocol, [...START, ...prepare, bind]);
+  expect(texts).toEqual(['INSERT -2 ab \\x3f800000']);
+});
+
 test('in CI the rows and values that were read are left out', () => {
   vi.stubEnv('CI', 'true');
   const turns = [frame('Q', 'TABLE b\0'), frame('D', '\0\x01\0\0\0\x017') + done('SELECT 1', 'I')];
