@@ -42,7 +42,7 @@ test.each(FOUND)('the race %s is found, and its fixed version passes', async (na
 
 test.each([
   ['main', /VIOLATION.*crashed.*last words: OutOfStock: none left/],
-  ['start', /HARNESS ERROR.*failing\.OutOfStock: none left/s],
+  ['start', /HARNESS ERROR.*^source .*^ {8}failing\.OutOfStock: none left$/ms],
 ])('an exception of a node (%s) gives the reason and the source row', async (FAILS, reason) => {
   const options = `${SIMULATED} --nodes 1 --nemesis none`;
   const { output } = await runStack(subject('failing.ts'), options, { FAILS });

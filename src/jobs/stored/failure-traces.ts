@@ -44,7 +44,11 @@ export function tracesOf({ result, recording }: FinishedRun): Trace[] {
 /** A node that cannot start, or an operation that never succeeds, ends the run before its first fault. */
 function tracesOfFirstTry(recording: Recording): Trace[] {
   const [exit] = recording.exits;
-  if (exit !== undefined) return tracesOfExit(recording, exit);
+  if (exit !== undefined) {
+    // The first line of a harness error has only the exit code.
+    const error = exit.lastWords && { error: shortened(exit.lastWords, ERROR_CHARACTERS) };
+    return tracesOfExit(recording, exit).map((trace) => ({ ...trace, ...error }));
+  }
   const [mistake] = factsOf(recording).notes('mistake');
   if (mistake === undefined) return [];
   const failed = recording.history.findLast(
