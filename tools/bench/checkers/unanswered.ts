@@ -51,6 +51,6 @@ export function benchUnanswered(
   }
   return [
     { what: 'valid histories that were refuted', value: wrong, bound: 0, is: 'most', unit: '' },
-    { what: 'histories without a verdict', value: unknown, bound: 0.5, is: 'most', unit: '' },
+    { what: 'histories without a verdict', value: unknown, bound: 0, is: 'most', unit: '' },
   ];
 }
