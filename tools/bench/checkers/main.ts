@@ -16,6 +16,7 @@ import { benchGenerated } from './generated.ts';
 import { type Goal, goalText, isMet } from './measure.ts';
 import { OPERATIONS } from './million.ts';
 import type { MillionResult } from './million-run.ts';
+import { benchPeer } from './peer.ts';
 import { benchCores, benchRecorded } from './recorded.ts';
 import { benchSizes } from './sizes.ts';
 import { hiddenAnomalies } from './transactions.ts';
@@ -41,31 +42,24 @@ const print = (line: string): void => {
   if (flags.json !== true) process.stdout.write(`${line}\n`);
 };
 
-function skipped(section: string): Goal[] {
-  print(`${section}: skipped: give --data PATH`);
-  return [];
-}
+const folder = mkdtempSync(join(tmpdir(), 'umpire-histories-'));
+process.on('exit', () => rmSync(folder, { recursive: true }));
+const index = flags.data === undefined ? undefined : join(flags.data, 'histories/index.json');
+const { porcupine } = flags;
 
-function fromIndex(section: string, bench: (index: string) => Goal[]): Goal[] {
-  const index = flags.data === undefined ? undefined : join(flags.data, 'histories/index.json');
-  return index === undefined ? skipped(section) : bench(index);
+function skipped(section: string, option: string = '--data PATH'): Goal[] {
+  print(`${section}: skipped: give ${option}`);
+  return [];
 }
 
 function generated(): Goal[] {
   if (flags.data === undefined) return skipped('generated');
   const manifest = join(flags.data, 'synthetic/manifest.json');
   if (existsSync(manifest)) return benchGenerated(manifest, print);
-  const directory = mkdtempSync(join(tmpdir(), 'umpire-histories-'));
-  try {
-    const suite = join(flags.data, 'synthetic/suite.mjs');
-    const { status, stderr } = spawnSync(process.execPath, [suite, directory], {
-      encoding: 'utf8',
-    });
-    if (status !== 0) throw new Error(stderr);
-    return benchGenerated(join(directory, 'manifest.json'), print);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const suite = join(flags.data, 'synthetic/suite.mjs');
+  const { status, stderr } = spawnSync(process.execPath, [suite, folder], { encoding: 'utf8' });
+  if (status !== 0) throw new Error(stderr);
+  return benchGenerated(join(folder, 'manifest.json'), print);
 }
 
 async function million(): Promise<Goal[]> {
@@ -144,8 +138,13 @@ async function transactions(): Promise<Goal[]> {
 
 const sections: Readonly<Record<string, () => Goal[] | Promise<Goal[]>>> = {
   sizes: () => benchSizes(print),
-  recorded: () => fromIndex('recorded', (index) => benchRecorded(index, flags.porcupine, print)),
-  cores: () => fromIndex('cores', (index) => benchCores(index, print)),
+  recorded: () =>
+    index === undefined ? skipped('recorded') : benchRecorded(index, porcupine, print),
+  cores: () => (index === undefined ? skipped('cores') : benchCores(index, print)),
+  peer: () =>
+    porcupine === undefined
+      ? skipped('peer', '--porcupine PROGRAM')
+      : benchPeer({ ...flags, porcupine, folder, index }, print),
   generated,
   unanswered: () => benchUnanswered(flags, print),
   transactions,
