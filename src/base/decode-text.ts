@@ -2,7 +2,7 @@
  * Decodes the bytes of a text file: UTF-8, or UTF-16 with a byte order mark. Other bytes are an error. A lenient decoder
  * turns them all into U+FFFD, so that different values become equal.
  */
-import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding-lite.js';
 import { lineEndsIn } from './line-ends.ts';
 
 export class EncodingError extends Error {

@@ -3,7 +3,7 @@ import { HistoryFormatError } from '../history/builder.ts';
 import { MAX_EVENT_LENGTH, TOO_LONG } from '../history/limits.ts';
 import { EdnError, EdnReader } from './edn.ts';
 import { type Fields, isOfNemesis } from './events.ts';
-import { PlainEdnReader } from './plain-edn.ts';
+import { EDN_SYNTAX, PlainEvents } from './plain-events.ts';
 
 /** The other fields, such as `:error`, may hold anything that Clojure prints. */
 function isJudged(field: string, event: Fields): boolean {
@@ -14,7 +14,7 @@ function isJudged(field: string, event: Fields): boolean {
 
 export class EdnEvents {
   readonly #use: (event: Fields, line: number) => void;
-  readonly #plain = new PlainEdnReader();
+  #plain: PlainEvents | undefined;
   /** The text after the last complete event, and its first line. */
   #rest = '';
   #line = 1;
@@ -60,7 +60,7 @@ export class EdnEvents {
 
   /** Reads an event or a bracket. Returns false at the end of the text. */
   #readOne(reader: EdnReader): boolean {
-    const event = reader.takePlain(this.#plain);
+    const event = this.#plain && reader.takePlain(this.#plain);
     if (event !== undefined) {
       this.#use(event, reader.line);
       return true;
@@ -68,11 +68,16 @@ export class EdnEvents {
     const char = reader.takeAfterTags();
     const { line } = reader;
     if (char === '') return false;
-    if (char === '{') this.#use(reader.record(isJudged), line);
+    if (char === '{') this.#useGeneral(reader.record(isJudged), line);
     else if (char === this.#closer) this.#closer = undefined;
     else if (this.#closer === undefined && '[('.includes(char))
       this.#closer = char === '[' ? ']' : ')';
     else throw new EdnError(line, 'an event is a map');
     return true;
+  }
+
+  #useGeneral(event: Fields, line: number): void {
+    this.#plain ??= PlainEvents.after(EDN_SYNTAX, event, line);
+    this.#use(event, line);
   }
 }

@@ -10,7 +10,7 @@ import { MAX_DEPTH, TOO_DEEP } from '../history/limits.ts';
 import { parseNumber } from '../history/numbers.ts';
 import { inSetOrder, memberName } from '../history/plain-value.ts';
 import type { Fields } from './events.ts';
-import type { PlainEdnReader } from './plain-edn.ts';
+import type { PlainEvents } from './plain-events.ts';
 
 export class EdnError extends Error {
   override readonly name = 'EdnError';
@@ -91,7 +91,7 @@ export class EdnReader {
   }
 
   /** Takes a usual event, and returns undefined if something else comes next. */
-  takePlain(plain: PlainEdnReader): Fields | undefined {
+  takePlain(plain: PlainEvents): Fields | undefined {
     this.#skipSpace();
     const event = plain.read(this.#text, this.#at);
     if (event !== undefined) this.#at = plain.at;

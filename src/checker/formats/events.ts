@@ -191,12 +191,11 @@ function isoTime(text: string): number {
 
 /** Jepsen marks final reads with `:final? true`, and the harness by the id of the operation. */
 function isFinal(fields: Fields, line: number): boolean {
-  const marks = [
-    isMarked(fields['final?'], 'final?', line),
-    isMarked(fields.final, 'final', line),
-    isMarked(fields.isFinal, 'isFinal', line),
-  ];
-  return marks.includes(true) || (typeof fields.op === 'string' && /(^|\.)final/.test(fields.op));
+  const byJepsen = isMarked(fields['final?'], 'final?', line);
+  const byFinal = isMarked(fields.final, 'final', line);
+  const byIsFinal = isMarked(fields.isFinal, 'isFinal', line);
+  const byHarness = typeof fields.op === 'string' && /(^|\.)final/.test(fields.op);
+  return byJepsen || byFinal || byIsFinal || byHarness;
 }
 
 /** Some recorders write [key, from, to] for [key, [from, to]]. */

@@ -22,6 +22,7 @@ import { JsonObjects, Lines } from './cutter.ts';
 import { EdnEvents } from './edn-events.ts';
 import { Events, type Fields, type ReadOptions } from './events.ts';
 import { beginsTest, isJepsenLog, logEvent } from './jepsen-log.ts';
+import { JSON_SYNTAX, PlainEvents } from './plain-events.ts';
 
 export const historyFormats = ['ndjson', 'json', 'edn', 'jepsen-log'] as const;
 export type HistoryFormat = (typeof historyFormats)[number];
@@ -47,13 +48,17 @@ export function historyReader(format: HistoryFormat, options: ReadOptions = {}):
 }
 
 export function readerInto(format: HistoryFormat, events: Events): HistoryReader {
-  let hasFractions = false;
+  let plain: PlainEvents | undefined;
   const push = (event: Fields | undefined, line: number): void => {
     if (event !== undefined) events.push(event, line);
   };
-  // `trim` also removes a byte order mark. Files that were joined have one at the beginning of each.
-  const useJson = (text: string, line: number): void =>
-    push(jsonEvent(text.trim(), line, hasFractions), line);
+  const useJson = (text: string, line: number): void => {
+    const usual = plain?.read(text, 0);
+    // `trim` also removes a byte order mark. Files that were joined have one at the beginning of each.
+    const event = usual && plain?.at === text.length ? usual : jsonEvent(text.trim(), line);
+    if (event !== undefined) plain ??= PlainEvents.after(JSON_SYNTAX, event, line);
+    push(event, line);
+  };
   const useLog = (text: string, line: number): void => {
     if (events.hasBegun && beginsTest(text)) {
       throw new HistoryFormatError(
@@ -71,10 +76,7 @@ export function readerInto(format: HistoryFormat, events: Events): HistoryReader
     'jepsen-log': () => new Lines(useLog),
   }[format]();
   return {
-    feed: (chunk) => {
-      hasFractions ||= mayHaveFraction(chunk);
-      cutter.feed(chunk);
-    },
+    feed: (chunk) => cutter.feed(chunk),
     end: () => {
       cutter.end();
       return events.build();
@@ -89,7 +91,7 @@ export function readHistory(text: string, options: ReadOptions = {}): History {
   return reader.end();
 }
 
-function jsonEvent(text: string, line: number, hasFractions: boolean): Fields | undefined {
+function jsonEvent(text: string, line: number): Fields | undefined {
   if (text === '') return undefined;
   if (isTooDeep(text)) throw new HistoryFormatError(line, undefined, TOO_DEEP);
   let value: unknown;
@@ -103,7 +105,7 @@ function jsonEvent(text: string, line: number, hasFractions: boolean): Fields | 
     throw new HistoryFormatError(line, undefined, 'an event is an object');
   }
   const event = value as Fields;
-  return isRounded(event) || (hasFractions && hasLostDigits(event, text))
+  return isRounded(event) || (mayHaveFraction(text) && hasLostDigits(event, text))
     ? (parseExactJson(text) as Fields)
     : event;
 }

@@ -98,6 +98,8 @@ export class HistoryBuilder {
   /** The node in the latest invocation of each process. */
   readonly #askedNodes = new Map<number | string, unknown>();
   readonly #keyTypes = new KeyTypes();
+  /** By the keys as the invocations give them, so that a number is converted to text only once. */
+  readonly #keyIds = new Map<string | number, number>();
   /** Open operation of each process, or ENDED. No entry is deleted, because that makes a map rebuild its table again and again. */
   readonly #open = new Map<number | string, number | undefined>();
 
@@ -157,12 +159,11 @@ export class HistoryBuilder {
           `process ${process} is busy since line ${since}`,
         );
       }
-      const clash = this.#keyTypes.clashOf(event.key);
-      if (clash !== undefined) throw new HistoryFormatError(line, 'key', clash);
+      const key = this.#idOfKey(event.key, line);
       if (event.node !== undefined || this.#askedNodes.size > 0)
         this.#askedNodes.set(process, event.node);
       this.#noteFinal(event, rank, line);
-      this.#open.set(process, this.#append(event, rank));
+      this.#open.set(process, this.#append(event, key, rank));
       return;
     }
     if (open === undefined || open === ENDED) {
@@ -173,6 +174,17 @@ export class HistoryBuilder {
       );
     }
     this.#complete(open, event, rank, line);
+  }
+
+  #idOfKey(key: HistoryEvent['key'], line: number): number {
+    if (key === undefined || key === null) return -1;
+    const known = this.#keyIds.get(key);
+    if (known !== undefined) return known;
+    const clash = this.#keyTypes.clashOf(key);
+    if (clash !== undefined) throw new HistoryFormatError(line, 'key', clash);
+    const id = this.#dictionaries.keys.idOf(`${key}`);
+    this.#keyIds.set(key, id);
+    return id;
   }
 
   #lineOf(index: number): number {
@@ -229,14 +241,13 @@ export class HistoryBuilder {
     }
   }
 
-  #append(event: HistoryEvent, rank: number): number {
+  #append(event: HistoryEvent, key: number, rank: number): number {
     if (this.#count === this.#capacity) this.#grow();
     const index = this.#count++;
-    const { names, keys, values, processes } = this.#dictionaries;
+    const { names, values, processes } = this.#dictionaries;
     this.#process[index] = processes.numberOf(event.process);
     this.#f[index] = names.idOf(event.f);
-    const { key } = event;
-    this.#key[index] = key === undefined || key === null ? -1 : keys.idOf(`${key}`);
+    this.#key[index] = key;
     this.#input[index] = values.idOf(event.value);
     this.#output[index] = ABSENT;
     this.#outcome[index] = Outcome.info;
@@ -250,7 +261,11 @@ export class HistoryBuilder {
 
   /** `start`: the rank of the invocation. The mark and the node may stand in either event. */
   #noteFinal(event: HistoryEvent, start: number, line: number): void {
-    if (!isMarked(event.isFinal, 'isFinal', line) && !this.#finals.has(start)) return;
+    if (
+      !isMarked(event.isFinal, 'isFinal', line) &&
+      (this.#finals.size === 0 || !this.#finals.has(start))
+    )
+      return;
     const node = event.node ?? this.#askedNodes.get(event.process) ?? undefined;
     if (node === undefined || typeof node === 'string' || typeof node === 'number')
       this.#finals.set(start, node);
@@ -265,7 +280,11 @@ export class HistoryBuilder {
       throw new HistoryFormatError(line, 'f', `it completes ${invoked} as ${event.f}`);
     }
     const { key } = event;
-    if (key !== undefined && key !== null && keys.idOf(`${key}`) !== this.#key[index]) {
+    if (
+      key !== undefined &&
+      key !== null &&
+      (this.#keyIds.get(key) ?? keys.idOf(`${key}`)) !== this.#key[index]
+    ) {
       const was = keys.list[this.#key[index] as number];
       const why =
         was === undefined

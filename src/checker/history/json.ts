@@ -19,12 +19,9 @@ export function hasRoundedInteger(value: unknown): boolean {
   return false;
 }
 
-/**
- * True if a text may contain a fraction. The test is fast enough for whole chunks. A chunk may begin in the
- * middle of `1e-5`.
- */
+/** True if a text may contain a fraction. This test is much faster than `hasLongFraction`. */
 export function mayHaveFraction(text: string): boolean {
-  return ['.', 'e-', 'E-'].some((sign) => text.includes(sign)) || text.startsWith('-');
+  return text.includes('.') || (text.includes('-') && /[eE]-/.test(text));
 }
 
 /** True if a text may contain a fraction that a double cannot hold. Some other texts match too. */

@@ -10,6 +10,8 @@ export interface MissingKey {
 
 /** `none`: the key that stands for no key. */
 export function missingKey(history: History, none?: string): MissingKey | undefined {
+  const noKey = none === undefined ? undefined : history.dictionaries.keys.find(none);
+  if (!history.key.includes(-1) && noKey === undefined) return undefined;
   // The first row of each kind of operation.
   const keyed = new Map<number, number>();
   const keyless = new Map<number, number>();
