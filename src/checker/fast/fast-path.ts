@@ -7,6 +7,8 @@
 import { type History, relax } from '../history/columns.ts';
 
 export interface FastPath {
+  /** True if the path never finds an order. A valid history then does not pay for it. */
+  readonly onlyRefutes?: boolean;
   /** For example `zones`. The report shows it as the name of the engine. */
   readonly name: string;
   check(history: History): FastResult;
@@ -22,7 +24,6 @@ export type FastResult =
  * linearizable either: without the other values, the object still behaves like an object of the same type.
  */
 export interface Witness {
-  /** The part shares the dictionaries of the whole history. */
   readonly history: History;
   /** For each row of the part, its row in the whole history. */
   readonly rows: Int32Array;

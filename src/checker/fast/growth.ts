@@ -12,7 +12,7 @@ import { contradiction, type FastPath, type FastResult, notApplicable } from './
 const RECENT = 16;
 
 export function growth(init: Exact): FastPath {
-  return { name: 'growth', check: (history) => checkGrowth(history, init) };
+  return { name: 'growth', onlyRefutes: true, check: (history) => checkGrowth(history, init) };
 }
 
 /** By row: what the operation adds, and the value in its response or else NaN. */

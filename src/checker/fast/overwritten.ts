@@ -11,7 +11,7 @@ export interface OverwrittenOptions {
 }
 
 export function overwritten(options: OverwrittenOptions): FastPath {
-  return { name: 'overwritten', check: (history) => scan(history, options) };
+  return { name: 'overwritten', onlyRefutes: true, check: (history) => scan(history, options) };
 }
 
 const NONE = -1;

@@ -2,6 +2,7 @@
 import { NEVER } from './columns.ts';
 
 const INDEX_FACTOR = 1 << 21;
+const MOVES_PER_OPERATION = 32;
 
 /** Completed operations by their end. Keys that carry the index sort natively. */
 export function sortByEnd(end: Int32Array, count: number): Int32Array {
@@ -13,7 +14,7 @@ export function sortByEnd(end: Int32Array, count: number): Int32Array {
     for (let at = 0; at < count; at++) if (end[at] !== NEVER) order[next++] = at;
     return order.sort((a, b) => (end[a] as number) - (end[b] as number));
   }
-  if (completed < 200) return insertByEnd(order, end, count);
+  if (insertByEnd(order, end, count)) return order;
   const keys = new Float64Array(completed);
   let next = 0;
   for (let at = 0; at < count; at++) {
@@ -24,9 +25,10 @@ export function sortByEnd(end: Int32Array, count: number): Int32Array {
   return order;
 }
 
-/** The ends are nearly in the order of the starts, so only a few operations have to move, and not far. */
-function insertByEnd(order: Int32Array, end: Int32Array, count: number): Int32Array {
+/** The ends are nearly in the order of the starts, so only a few operations have to move, and not far. Otherwise this gives up and returns false. */
+function insertByEnd(order: Int32Array, end: Int32Array, count: number): boolean {
   let size = 0;
+  let moves = 0;
   for (let at = 0; at < count; at++) {
     const rank = end[at] as number;
     if (rank === NEVER) continue;
@@ -36,6 +38,8 @@ function insertByEnd(order: Int32Array, end: Int32Array, count: number): Int32Ar
       place--;
     }
     order[place] = at;
+    moves += size - place;
+    if (moves > MOVES_PER_OPERATION * count) return false;
   }
-  return order;
+  return true;
 }

@@ -1,6 +1,6 @@
 /**
  * Judges a history against a model. Parts are judged one by one. For each part the model's fast paths are tried first,
- * and then the search if no fast path applies. Parts take turns with growing budgets, so that one hard part cannot hide
+ * and then the search if no fast path applies. Paths that can only refute wait until a short search has found no order. Parts take turns with growing budgets, so that one hard part cannot hide
  * a cheap violation in another.
  *
  * Every verdict has evidence. A valid verdict has an order that the validator has replayed. An invalid verdict has a
@@ -8,8 +8,9 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import type { FastResult, Witness } from '../fast/fast-path.ts';
+import type { FastPath, Witness } from '../fast/fast-path.ts';
 import { type History, NEVER } from '../history/columns.ts';
+import { compacted } from '../history/compact.ts';
 import { type Part, partition } from '../history/partition.ts';
 import { type Model, reasonFor } from '../models/model.ts';
 import { checkOptions, FLAG } from '../options.ts';
@@ -126,6 +127,7 @@ export function check<State>(
       steps += part.run({ ...budget, maxSteps: budget.maxSteps - steps }, share);
     }
   }
+  for (const part of checks) if (!isOver()) part.tryWaitingPaths(budget);
   const results = checks.map(({ result }) => result);
   const has = (verdict: PartVerdict['verdict']): boolean =>
     results.some((result) => result.verdict === verdict);
@@ -150,6 +152,9 @@ class PartCheck {
   readonly #options: CheckOptions;
   readonly #engine: ExactEngine;
   #ownEngines: Engines | undefined;
+  #compacted: History | undefined;
+  /** The fast paths that can only refute, until they have been tried. */
+  #waitingPaths: FastPath[] = [];
   #mayRefuteFreely = true;
   #mayFindWindows = true;
   #crashed: number | undefined;
@@ -168,6 +173,11 @@ class PartCheck {
   get #engines(): Engines {
     this.#ownEngines ??= new Engines(this.#model, this.#options.reductions);
     return this.#ownEngines;
+  }
+
+  get #history(): History {
+    this.#compacted ??= compacted(this.#part.history);
+    return this.#compacted;
   }
 
   get isOpen(): boolean {
@@ -201,27 +211,41 @@ class PartCheck {
     let message: string | undefined;
     const own = this.#model.fastPaths ?? [];
     for (const path of [...own, ...unwritten(this.#model)]) {
-      const found: FastResult = path.check(this.#part.history);
-      if (found.verdict === 'not-applicable') {
-        if (own.includes(path)) message ??= `${path.name}: ${found.why}`;
+      if (path.onlyRefutes === true && engine === 'auto') {
+        this.#waitingPaths.push(path);
         continue;
       }
-      const common = this.#common(path.name, 0, 0);
-      this.#result =
-        found.verdict === 'linearizable'
-          ? { ...common, verdict: 'linearizable', order: this.#proven(found.order) }
-          : {
-              ...common,
-              verdict: 'non-linearizable',
-              violation: this.#witnessed(found.witness, budget),
-            };
-      return;
+      const why = this.#tryPath(path, budget);
+      if (why === undefined) return;
+      if (own.includes(path)) message ??= `${path.name}: ${why}`;
     }
     if (engine === 'auto') return;
     message ??= 'the model has no fast path';
-    const progress = { passed: 0, total: this.#part.history.count };
+    const progress = { passed: 0, total: this.#history.count };
     const common = this.#common('fast', 0, 0);
     this.#result = { ...common, verdict: 'unknown', cause: 'not-applicable', message, progress };
+  }
+
+  /** Returns true if one of them has refuted the part. */
+  tryWaitingPaths(budget: Budget): boolean {
+    if (this.hasFailed || this.#result?.verdict === 'linearizable') return false;
+    return this.#waitingPaths.splice(0).some((path) => this.#tryPath(path, budget) === undefined);
+  }
+
+  /** Returns the reason if the path does not apply. */
+  #tryPath(path: FastPath, budget: Budget): string | undefined {
+    const found = path.check(this.#history);
+    if (found.verdict === 'not-applicable') return found.why;
+    const common = this.#common(path.name, 0, 0);
+    this.#result =
+      found.verdict === 'linearizable'
+        ? { ...common, verdict: 'linearizable', order: this.#proven(found.order) }
+        : {
+            ...common,
+            verdict: 'non-linearizable',
+            violation: this.#witnessed(found.witness, budget),
+          };
+    return undefined;
   }
 
   /** Gives each method its share of the remaining budget, until one of them decides. Returns the steps that they took. */
@@ -242,18 +266,21 @@ class PartCheck {
     // both.
     if (this.#model.overwrites !== undefined)
       attempt(1, (budget) => this.#search(budget, { overwritten: true }));
+    // The states of a decided part would only keep the garbage collector busy.
+    if (!this.isOpen) this.#ownEngines = undefined;
     return steps;
   }
 
   #search(budget: Budget, reductions?: Partial<Reductions>): number {
-    const { history } = this.#part;
+    const history = this.#history;
     const { result, steps } = this.#engines.run(this.#engine, history, budget, reductions);
-    this.#result = this.#found(result, steps, budget);
+    const isRefuted = result.verdict !== 'linearizable' && this.tryWaitingPaths(budget);
+    if (!isRefuted) this.#result = this.#found(result, steps, budget);
     return steps;
   }
 
   #searchWindows(budget: Budget): number {
-    const { history } = this.#part;
+    const history = this.#history;
     const maxSteps = Math.min(budget.maxSteps, WINDOW_STEPS_PER_OPERATION * history.count);
     const { order, steps } = this.#engines.searchWindows(history, { ...budget, maxSteps });
     this.#mayFindWindows = steps >= budget.maxSteps;
@@ -264,7 +291,7 @@ class PartCheck {
   }
 
   #refuteFreely(budget: Budget): number {
-    const { result, isUndecided, steps } = this.#engines.refuteFreely(this.#part.history, budget);
+    const { result, isUndecided, steps } = this.#engines.refuteFreely(this.#history, budget);
     this.#mayRefuteFreely = isUndecided;
     if (result !== undefined) this.#result = this.#found(result, steps, budget);
     return steps;
@@ -277,13 +304,13 @@ class PartCheck {
         return { ...common, verdict: 'linearizable', order: this.#proven(result.order) };
       case 'non-linearizable': {
         const { blocked, states } = result;
-        const op = this.#part.history.op(blocked);
+        const op = this.#history.op(blocked);
         const reasons = states
           .filter((state) => this.#model.step(state, op) === undefined)
           .map((state) => reasonFor(this.#model, state, op));
-        const { rows, history } = this.#part;
+        const { rows } = this.#part;
         const limits = { ...budget, maxSteps: EXPLANATION_STEPS };
-        const explanation = this.#explained(history, rows, blocked, limits);
+        const explanation = this.#explained(this.#history, rows, blocked, limits);
         const violation = { blocked: rows[blocked] as number, reasons, explanation };
         return { ...common, verdict: 'non-linearizable', violation };
       }
@@ -336,8 +363,8 @@ class PartCheck {
 
   /** The order in rows of the whole history, after it has been replayed. */
   #proven(order: Int32Array): Int32Array {
-    const { history, rows } = this.#part;
-    const problem = validateLinearization(this.#model, history, order);
+    const { rows } = this.#part;
+    const problem = validateLinearization(this.#model, this.#part.history, order);
     assert(problem === undefined, 'the order that was found is wrong', { problem });
     return order.map((row) => rows[row] as number);
   }

@@ -97,8 +97,9 @@ export function asWitnessed(history: History, { witness }: Violation): History {
   const input = history.input.slice();
   const output = history.output.slice();
   witness.rows.forEach((row, at) => {
-    input[row] = witness.history.input[at] as number;
-    output[row] = witness.history.output[at] as number;
+    const op = witness.history.op(at);
+    input[row] = history.dictionaries.values.idOf(op.input);
+    output[row] = history.dictionaries.values.idOf(op.output);
   });
   return history.with({ input, output });
 }

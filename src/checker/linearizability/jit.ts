@@ -545,7 +545,7 @@ class JitSearch {
     }
     const order: number[] = [];
     path.forEach((candidate, at) => {
-      order.push(...(before.get(at) ?? []));
+      if (before.size > 0) order.push(...(before.get(at) ?? []));
       if (candidate >= 0) {
         order.push(candidate);
       } else {
@@ -555,7 +555,7 @@ class JitSearch {
         used[group] = nth + 1;
       }
     });
-    return Int32Array.from(order);
+    return new Int32Array(order);
   }
 
   #hiddenOps(path: Int32Array): number[] {

@@ -107,9 +107,12 @@ function assignSlots(
       }
       current[at] = op;
     }
-    for (let at = 0; at < width; at++) live[next++] = current[at] as number;
     free[freeCount++] = slot[current[0] as number] as number;
-    current.copyWithin(0, 1, width--);
+    for (let at = 0; at < width; at++) {
+      live[next++] = current[at] as number;
+      current[at] = current[at + 1] as number;
+    }
+    width--;
   }
   return { live, slot };
 }

@@ -14,7 +14,12 @@ const NOT_TRIED = -2;
  * Above this many states, transitions are kept in a hash table, because rows would be long and mostly empty.
  */
 const MAX_ROW = 1 << 12;
+const SHORT_ROW = 64;
 const CLASS_FACTOR = 1 << 22;
+
+/** A row grows step by step. A class that occurs only in a few late states, such as a read of a counter, gets no row. */
+const fitsRow = (row: readonly number[], state: number): boolean =>
+  state < MAX_ROW && state < 2 * row.length + SHORT_ROW;
 
 export class StateSpace {
   readonly model: Model;
@@ -106,7 +111,7 @@ export class StateSpace {
       const known = row[state] as number;
       return known === NOT_TRIED ? this.#learn(classId, state) : known;
     }
-    if (state < MAX_ROW) return this.#learn(classId, state);
+    if (fitsRow(row, state)) return this.#learn(classId, state);
     return this.#sparse.get(state * CLASS_FACTOR + classId) ?? this.#learn(classId, state);
   }
 
@@ -114,7 +119,7 @@ export class StateSpace {
     const result = this.#guarded(() => this.model.step(this.#states[state], this.op(classId)));
     const next = result === undefined ? ILLEGAL : this.stateId(result);
     const row = this.#rows[classId] as number[];
-    if (state < MAX_ROW) {
+    if (fitsRow(row, state)) {
       while (row.length <= state) row.push(NOT_TRIED);
       row[state] = next;
     } else this.#sparse.set(state * CLASS_FACTOR + classId, next);

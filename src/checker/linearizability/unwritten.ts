@@ -38,7 +38,13 @@ export function unwritten(model: Model): readonly FastPath[] {
   const flow = flows[declaredNameOf(model) ?? ''];
   return flow === undefined
     ? []
-    : [{ name: 'unwritten', check: (history) => scan(history, model.init, flow) }];
+    : [
+        {
+          name: 'unwritten',
+          onlyRefutes: true,
+          check: (history) => scan(history, model.init, flow),
+        },
+      ];
 }
 
 function scan(history: History, init: unknown, flow: Flow): FastResult {
