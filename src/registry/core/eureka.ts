@@ -94,8 +94,8 @@ export class EurekaApi {
       case 'PUT apps/*/*': {
         const stamp = Number(query.get('lastDirtyTimestamp') ?? Number.NaN);
         const { statusCode, responseEntity } = this.#renew(app, id, stamp, isFromPeer);
-        const instance = responseEntity;
-        return instance === undefined ? { status: statusCode, body: '' } : json({ instance });
+        if (responseEntity === undefined) return { status: statusCode, body: '' };
+        return { ...json({ instance: responseEntity }), status: statusCode };
       }
       case 'DELETE apps/*/*':
         return registry.cancel(app, id, isFromPeer) ? OK : NOT_FOUND;
@@ -183,7 +183,7 @@ export class EurekaApi {
     const known = this.#registry.leases.get(app, id);
     if (known === undefined || stamp > known.lastDirtyTimestamp) return { statusCode: 404 };
     const isOlder = isFromPeer && stamp < known.lastDirtyTimestamp;
-    return { statusCode: 200, ...(isOlder ? { responseEntity: known } : {}) };
+    return isOlder ? { statusCode: 409, responseEntity: known } : { statusCode: 200 };
   }
 
   #batch(body: string): HttpResponse {

@@ -11,7 +11,12 @@ const instanceSchema = z.looseObject({
   lastDirtyTimestamp: z.coerce.number().optional(),
   /** Nacos' rules apply to the lease. */
   nacos: z
-    .looseObject({ clusterName: z.string(), weight: z.number(), namespace: z.string().optional() })
+    .looseObject({
+      clusterName: z.string(),
+      weight: z.number(),
+      namespace: z.string().optional(),
+      service: z.string().optional(),
+    })
     .optional(),
   leaseInfo: z.looseObject({ durationInSecs: z.coerce.number().optional() }).optional(),
 });
@@ -53,6 +58,11 @@ export function qualifiedId({ address, cluster, namespace }: NacosPlace): string
 /** Eureka's instances are in the default namespace. One of Nacos' that was stored without a namespace is in all. */
 export function isInNamespace({ nacos }: Instance, namespace: string): boolean {
   return namespace === (nacos === undefined ? DEFAULT_NAMESPACE : (nacos.namespace ?? namespace));
+}
+
+/** Eureka's names are in capitals, and Nacos' are case-sensitive. An instance that has no exact name is found by each spelling. */
+export function isOfService({ app, nacos }: Instance, service: string): boolean {
+  return app === service.toUpperCase() && (nacos?.service ?? service) === service;
 }
 
 export function parseJson(text: string): unknown {

@@ -9,6 +9,7 @@ import {
   DEFAULT_NAMESPACE,
   type Instance,
   isInNamespace,
+  isOfService,
   type NacosPlace,
   parseJson,
   qualifiedId,
@@ -69,8 +70,8 @@ export class NacosApi {
     else respond({ status: 404, body: 'there are: instance, instance/beat, instance/list' });
   }
 
-  #register(app: string, given: URLSearchParams, isEphemeral: boolean, respond: Respond): void {
-    const instance = this.#instanceOf(app, given, {
+  #register(service: string, given: URLSearchParams, isEphemeral: boolean, respond: Respond): void {
+    const instance = this.#instanceOf(service, given, {
       ip: given.get('ip') ?? undefined,
       port: given.get('port') ?? undefined,
       weight: given.get('weight') ?? undefined,
@@ -85,8 +86,11 @@ export class NacosApi {
     if (isEphemeral) {
       this.#registry.register(instance, false);
       respond(OK);
-    } else if (this.#ephemerals(app, placeOf(given).namespace).length > 0) {
-      respond({ status: 400, body: `${app} has ephemeral instances: it cannot have both kinds` });
+    } else if (this.#ephemerals(service, placeOf(given).namespace).length > 0) {
+      respond({
+        status: 400,
+        body: `${service} has ephemeral instances: it cannot have both kinds`,
+      });
     } else {
       this.#withZooKeeper(respond, (persistent) =>
         persistent.add(instance, placeOf(given), (outcome) => respond(answerTo(outcome, () => OK))),
@@ -94,23 +98,25 @@ export class NacosApi {
     }
   }
 
-  #remove(app: string, given: URLSearchParams, isEphemeral: boolean, respond: Respond): void {
+  #remove(service: string, given: URLSearchParams, isEphemeral: boolean, respond: Respond): void {
     const place = placeOf(given);
     if (isEphemeral) {
-      this.#registry.cancel(app, idOf(place), false);
+      this.#registry.cancel(service.toUpperCase(), idOf(place), false);
       respond(OK);
     } else {
       this.#withZooKeeper(respond, (persistent) =>
-        persistent.remove(app, place, (outcome) => respond(answerTo(outcome, () => OK))),
+        persistent.remove(service.toUpperCase(), place, (outcome) =>
+          respond(answerTo(outcome, () => OK)),
+        ),
       );
     }
   }
 
   /** A heartbeat that describes its instance also registers it. */
-  #beat(app: string, given: URLSearchParams): HttpResponse {
-    const beat = this.#instanceOf(app, given, parseJson(given.get('beat') ?? ''));
+  #beat(service: string, given: URLSearchParams): HttpResponse {
+    const beat = this.#instanceOf(service, given, parseJson(given.get('beat') ?? ''));
     const id = beat?.instanceId ?? idOf(placeOf(given));
-    const isKnown = this.#registry.renew(app, id, false);
+    const isKnown = this.#registry.renew(service.toUpperCase(), id, false);
     if (!isKnown && beat !== undefined) this.#registry.register(beat, false);
     const code = isKnown || beat !== undefined ? GOOD : UNKNOWN_INSTANCE;
     const clientBeatInterval = Math.ceil(BEAT_MS / this.#registry.config.timings.speed);
@@ -118,14 +124,15 @@ export class NacosApi {
   }
 
   /** Ephemeral instances come from this server's own list. ZooKeeper is asked only where there are none. */
-  #list(app: string, given: URLSearchParams, respond: Respond): void {
+  #list(service: string, given: URLSearchParams, respond: Respond): void {
     const { leases } = this.#registry;
     const { namespace } = placeOf(given);
     const clusters = (given.get('clusters') ?? '').split(',').filter((name) => name !== '');
     const isWanted = (instance: Instance): boolean =>
+      isOfService(instance, service) &&
       isInNamespace(instance, namespace) &&
       (clusters.length === 0 || clusters.includes(clusterOf(instance)));
-    const own = this.#ephemerals(app, namespace);
+    const own = this.#ephemerals(service, namespace);
     const listOf = (instances: readonly Instance[], isEphemeral: boolean): HttpResponse => {
       const hosts = instances.filter(isWanted).map((instance) => ({
         ...hostOf(instance),
@@ -143,16 +150,16 @@ export class NacosApi {
     };
     if (own.length > 0 || this.#persistent === undefined) respond(listOf(own, true));
     else {
-      this.#persistent.list(app, (outcome) =>
+      this.#persistent.list(service.toUpperCase(), (outcome) =>
         respond(answerTo(outcome, (instances) => listOf(instances, false))),
       );
     }
   }
 
-  #ephemerals(app: string, namespace: string): readonly Instance[] {
+  #ephemerals(service: string, namespace: string): readonly Instance[] {
     return this.#registry.leases
       .all()
-      .filter((one) => one.app === app && isInNamespace(one, namespace));
+      .filter((one) => isOfService(one, service) && isInNamespace(one, namespace));
   }
 
   #withZooKeeper(respond: Respond, use: (persistent: PersistentInstances) => void): void {
@@ -166,21 +173,21 @@ export class NacosApi {
   }
 
   /** Undefined if something is missing or has the wrong type. */
-  #instanceOf(app: string, given: URLSearchParams, described: unknown): Instance | undefined {
+  #instanceOf(service: string, given: URLSearchParams, described: unknown): Instance | undefined {
     const known = describedSchema.safeParse(described).data;
     if (known === undefined) return undefined;
     const { ip, port, weight, metadata = {}, isEnabled } = known;
     const { namespace, cluster: named } = placeOf(given);
     const cluster = known.cluster || named;
     const value = {
-      app,
+      app: service,
       instanceId: idOf({ address: `${ip}:${port}`, cluster, namespace }),
       hostName: ip,
       ipAddr: ip,
       port: { $: port, '@enabled': 'true' },
       status: isEnabled ? 'UP' : 'OUT_OF_SERVICE',
       metadata,
-      nacos: { clusterName: cluster, weight, namespace },
+      nacos: { clusterName: cluster, weight, namespace, service },
     };
     return readInstance(value, this.#turn.wallMs);
   }
@@ -191,7 +198,7 @@ function serviceOf(given: URLSearchParams): string {
   const name = given.get('serviceName') ?? '';
   const group = given.get('groupName');
   const full = name === '' || name.includes('@@') || group === null ? name : `${group}@@${name}`;
-  return (full.startsWith(DEFAULT_GROUP) ? full.slice(DEFAULT_GROUP.length) : full).toUpperCase();
+  return full.startsWith(DEFAULT_GROUP) ? full.slice(DEFAULT_GROUP.length) : full;
 }
 
 function placeOf(given: URLSearchParams): NacosPlace {

@@ -72,3 +72,23 @@ test('Eureka: only a strict server refuses an instance without ipAddr and dataCe
   });
   expect(strict('POST', '/eureka/apps/C', { instance }).status).toBe(204);
 });
+
+test('Nacos: names are case-sensitive, but an instance of Eureka is found by each spelling', () => {
+  const ask = startRegistryCore();
+  ask('POST', `${NACOS}?serviceName=c&ip=10.9.0.2&port=1`);
+  ask('POST', `${NACOS}?serviceName=C&ip=10.9.0.3&port=1`);
+  ask('POST', '/eureka/apps/C', { instance });
+  const addresses = (name) =>
+    JSON.parse(ask('GET', `${NACOS}/list?serviceName=${name}`).body).hosts.map(({ ip }) => ip);
+  expect(addresses('c').sort()).toEqual(['10.9.0.1', '10.9.0.2']);
+  expect(addresses('C').sort()).toEqual(['10.9.0.1', '10.9.0.3']);
+});
+
+test("Eureka: a peer's older heartbeat gets 409 and the newer copy", () => {
+  const ask = startRegistryCore();
+  ask('POST', '/eureka/apps/C', { instance: { ...instance, lastDirtyTimestamp: 20 } });
+  const target = '/eureka/apps/C/h?lastDirtyTimestamp=10';
+  const { status, body } = ask('PUT', target, undefined, FROM_PEER);
+  expect([status, JSON.parse(body).instance.lastDirtyTimestamp]).toEqual([409, 20]);
+  expect(ask('PUT', target).status).toBe(200);
+});
