@@ -34,8 +34,9 @@ function isCertainlyRead(sql: string): boolean {
   );
 }
 
-export function* readBody(): Generator<Want, Buffer, Uint8Array> {
-  const sizeBytes = viewOf(yield { take: 4 }).getUint32(0) - 4;
+/** `length`: the field with which the message begins, if the caller has taken it. */
+export function* readBody(length?: Uint8Array): Generator<Want, Buffer, Uint8Array> {
+  const sizeBytes = viewOf(length ?? (yield { take: 4 })).getUint32(0) - 4;
   const head =
     sizeBytes > 0 ? Buffer.from(yield { take: Math.min(sizeBytes, HEAD_BYTES) }) : Buffer.alloc(0);
   if (sizeBytes > HEAD_BYTES) yield { skip: sizeBytes - HEAD_BYTES };
@@ -126,6 +127,9 @@ export const errorField = (body: Buffer, code: string): string | undefined =>
     .find((text) => text.startsWith(code))
     ?.slice(1);
 
+/** The first byte of a TLS connection. No startup message is so long that its length begins with it. */
+const TLS_HANDSHAKE = 0x16;
+
 interface Statement {
   readonly text: string;
   readonly isRead: boolean;
@@ -150,7 +154,14 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
 
   function* requests(): Parser {
     do {
-      const startup = yield* readBody();
+      const length = yield { take: 4 };
+      if (length[0] === TLS_HANDSHAKE) {
+        // With sslnegotiation=direct, the client begins to encrypt without asking.
+        asksEncryption = true;
+        isInStep = false;
+        return;
+      }
+      const startup = yield* readBody(length);
       asksEncryption = startup[1] !== VERSION;
       isHidden = rowsMax === 0 && startup.includes(`application_name\0${OWN_NAME}\0`);
     } while (asksEncryption && isInStep);

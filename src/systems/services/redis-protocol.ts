@@ -18,6 +18,7 @@ const READS = new RegExp(
 /** These have changed nothing if they answer nil. A script or GETSET may have. */
 const NIL_IF_IDLE =
   /^(b?[lr]pop|b?rpoplpush|b?lmove|b?[lz]mpop|b?zpopm(in|ax)|xreadgroup|exec)( |$)/i;
+const SUBSCRIPTION = /^[ps]?(un)?subscribe\b/i;
 /** A script or a module can fail after it has written. */
 const SCRIPT = /^(eval\w*|fcall|\S+\.\S+)( |$)/i;
 /** Letters that digits and further letters follow belong to a generated id. */
@@ -66,6 +67,14 @@ function kindOf(command: string): string {
   return subject === undefined ? name : `${name} ${subject}`;
 }
 
+/** A subscription is refused by one error, or confirmed by one push for each channel. The first of these counts as its reply. */
+function confirms(push: string, command: string): boolean {
+  if (!SUBSCRIPTION.test(command)) return false;
+  const [verb = '', channel] = command.split(' ', 2);
+  const [pushedVerb, pushedChannel] = push.split(' ', 2);
+  return verb.toLowerCase() === pushedVerb && (channel ?? pushedChannel) === pushedChannel;
+}
+
 export const redisProtocol: Protocol = ({ message, acknowledged }) => {
   const unanswered: string[] = [];
   const showsValues = mayStoreData();
@@ -77,9 +86,8 @@ export const redisProtocol: Protocol = ({ message, acknowledged }) => {
       const { text } = yield* readValue();
       message(text.replace(/(?<=^(hello \d )?auth ).*/i, '…'));
       isInStep &&= unanswered.length < MOST_REQUESTS && !/^(monitor|client reply)\b/i.test(text);
-      // The replies to these are pushed, as many as there are channels.
-      if (/^[ps]?(un)?subscribe\b/i.test(text)) hasSubscribed = true;
-      else if (text !== '' && isInStep) unanswered.push(text);
+      hasSubscribed ||= SUBSCRIPTION.test(text);
+      if (text !== '' && isInStep) unanswered.push(text);
     }
   }
 
@@ -91,7 +99,10 @@ export const redisProtocol: Protocol = ({ message, acknowledged }) => {
       // RESP 2 has no type for what is pushed.
       const isPushed =
         hasSubscribed && type === '*' && /^[ps]?((un)?subscribe|message) /.test(text);
-      if (type === '>' || isPushed) continue;
+      if (type === '>' || isPushed) {
+        if (confirms(text, unanswered[0] ?? '')) unanswered.shift();
+        continue;
+      }
       const command = unanswered.shift() ?? '';
       if (/^(multi|exec|discard|reset)$/i.test(command))
         isQueueing = /^multi/i.test(command) && type === '+';

@@ -293,3 +293,19 @@ test.each([
 ])('%s with the reply %s has the kind %s', (command, reply, kind) => {
   expect(kindsIn(redisProtocol, [`${command}\r\n`, `${reply}\r\n`])).toEqual([kind]);
 });
+
+test.each([
+  ['is refused', '-NOPERM\r\n'],
+  ['is confirmed', '>3\r\n+subscribe\r\n+a\r\n:1\r\n>3\r\n+subscribe\r\n+b\r\n:2\r\n'],
+])('replies stay in step after a subscription that %s', (_, reply) => {
+  const requests = 'SUBSCRIBE a b\r\nGET a\r\nSET a 1\r\n';
+  expect(follow(redisProtocol, [requests, `${reply}+1\r\n`]).writes).toEqual([]);
+  expect(follow(redisProtocol, [requests, `${reply}+1\r\n+OK\r\n`]).writes).toEqual(['SET a 1']);
+});
+
+test('direct TLS ends the parser of replies, as a granted request for TLS does', () => {
+  const [requests, replies] = postgresProtocol({ message() {}, acknowledged() {}, holds() {} });
+  new StreamParser(requests).push(Uint8Array.of(0x16, 3, 1, 2, 0));
+  new StreamParser(replies).push(Uint8Array.of(0x16, 3, 3, 0, 9));
+  expect(replies.next(new Uint8Array(0)).done).toBe(true);
+});
