@@ -29,13 +29,13 @@ jobs:
       matrix:
         node: [20, 22, 24]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # The test of upgrades builds a released server.
       - name: Allow ordinary users to make user namespaces
         run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: bash .ci/in-debian ${{ matrix.node }} .ci/run
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: umpire-node-${{ matrix.node }}
@@ -49,8 +49,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 26
           cache: npm
@@ -62,8 +62,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
@@ -72,7 +72,7 @@ jobs:
         env:
           SIZE: ${{ (github.event_name == 'schedule' || inputs.nightly) && '--full --budget 30m' || '' }}
           UMPIRE_BASE_IMAGE: host
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: umpire-jepsen
@@ -91,7 +91,7 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
       - name: Allow ordinary users to make user namespaces

@@ -93,10 +93,20 @@ export function keepServiceData(
     if (sizeMb > SIZE_MAX_MB)
       throw new Error(`it has ${Math.ceil(sizeMb)} MB, and the limit is ${SIZE_MAX_MB} MB`);
     moveFiles(data, join(target, 'data'));
-    if (openScript !== undefined) writeFileSync(join(target, SCRIPT), `${openScript}\n`);
+    if (openScript !== undefined)
+      writeFileSync(join(target, SCRIPT), `${restoreFolders(target, names)}${openScript}\n`);
   } catch (error) {
     leaveNote(target, messageOf(error));
   }
+}
+
+/** Lines of shell that make the empty folders of the data again. A server needs them, and GitHub's artifacts leave them out. */
+function restoreFolders(target: string, names: readonly string[]): string {
+  const parents = new Set(names.map((name) => dirname(name)));
+  return names
+    .filter((name) => !parents.has(name) && lstatSync(join(target, 'data', name)).isDirectory())
+    .map((name) => `mkdir -p "$(dirname "$0")"/${shellWord(`data/${name}`)}\n`)
+    .join('');
 }
 
 /** If the disk takes no note either, the reason becomes a warning of the process. */

@@ -16,16 +16,28 @@ function annotation(title: string, lines: readonly string[]): string {
   return `::error title=${property}::${escape(lines.join('\n'))}`;
 }
 
+/** GitHub shows only so many errors of a step. */
+const MOST_ANNOTATIONS = 10;
+
+/** The last annotation that is shown also has the commands of all further groups. */
+function groupAnnotations(failures: NonNullable<Summary['failures']>, most: number): string[] {
+  const shown = failures.length > most ? most - 1 : most;
+  const own = failures
+    .slice(0, shown)
+    .map(({ property, count, command, sentence }) =>
+      annotation(`${property} (${counted(count, 'run')})`, [command, sentence]),
+    );
+  const further = failures.slice(shown).map(({ command, property }) => `${command}  # ${property}`);
+  if (further.length === 0) return own;
+  return [...own, annotation(`${further.length} more groups of failures`, further)];
+}
+
 /** The verdict itself gets an annotation if no group of failures explains it. */
 export function annotationsOf({ verdict, sentence, next, failures = [] }: Summary): string[] {
   if (verdict === 'pass') return [];
-  const groups = failures.map((group) =>
-    annotation(`${group.property} (${counted(group.count, 'run')})`, [
-      group.command,
-      group.sentence,
-    ]),
-  );
-  if (failures.some((group) => group.verdict === verdict)) return groups;
+  if (failures.some((group) => group.verdict === verdict))
+    return groupAnnotations(failures, MOST_ANNOTATIONS);
+  const groups = groupAnnotations(failures, MOST_ANNOTATIONS - 1);
   const command = next.find((one) => !failures.some((group) => group.command === one));
   return [annotation(`umpire ${verdict}`, [command ?? [], sentence].flat()), ...groups];
 }

@@ -83,3 +83,11 @@ test('data that cannot be read leaves a note with the error', () => {
   keepServiceData(join(folder, 'data'), join(folder, 'held/db'), 'ls');
   expect(readFileSync(join(folder, 'held/db/not-kept.txt'), 'utf8')).toContain('ENOTDIR');
 });
+
+test('the script makes the empty folders again that an artifact has left out', () => {
+  const folder = scratch();
+  mkdirSync(join(folder, "data/main/it's empty"), { recursive: true });
+  keepServiceData(join(folder, 'data'), join(folder, 'db'), 'ls db/data/main');
+  execFileSync('find', ['db', '-type', 'd', '-empty', '-delete'], { cwd: folder });
+  expect(`${execFileSync('sh', ['db/open.sh'], { cwd: folder })}`).toBe("it's empty\n");
+});

@@ -53,3 +53,20 @@ test('the summary of the run goes to the page of the job, on GitHub only', () =>
   expect(readFileSync(page, 'utf8')).toBe('before\nwhat happened\n');
   rmSync(directory, { recursive: true });
 });
+
+test.each(['violation', 'unknown'])(
+  'ten annotations have the commands of 12 groups of %s',
+  (verdict) => {
+    const commands = Array.from({ length: 12 }, (_, at) => `replay ${at}!`);
+    const failures = commands.map((command) => ({
+      verdict,
+      command,
+      property: 'p',
+      count: 1,
+      sentence: '',
+    }));
+    const annotations = annotationsOf({ ...summary, failures });
+    expect(annotations).toHaveLength(10);
+    for (const command of commands) expect(annotations.join()).toContain(command);
+  },
+);
