@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { messageOf } from '../base/thrown.ts';
 import { isNodeRecent, NODE_NEEDED } from '../build/node-version.ts';
 import { gapIn } from '../harness/interfaces/primitives.ts';
+import { installAdvice } from '../harness/support/install-advice.ts';
 import { findEngine } from '../harness/world/container/docker.ts';
 import type { DockerHost } from '../harness/world/container/docker-host.ts';
 import { openDockerHost } from '../harness/world/container/open-engine.ts';
@@ -131,7 +132,7 @@ function faketime(): Finding {
     isNeeded: false,
     what: faketimeLibrary ?? 'not found',
     purpose: "clock faults of other programs; Umpire's own servers need only Node",
-    remedy: 'apt-get install faketime',
+    remedy: installAdvice('libfaketime'),
   };
 }
 
@@ -243,7 +244,7 @@ function iptables(): Finding {
     isNeeded: false,
     what: rules === undefined ? 'not usable by this user' : 'rules can be read',
     purpose: 'goes into a base image that is packed from this host',
-    remedy: 'apt-get install iptables, and the right to use it',
+    remedy: `${installAdvice('iptables')}, and the right to use it`,
   };
 }
 
@@ -261,7 +262,7 @@ function java(): Finding {
     isNeeded: false,
     what: `java: ${firstLine(version)}; jar: ${jar ?? 'not found'}`,
     purpose: 'the control of conformance tests, and peer of mixed ensembles',
-    remedy: 'apt-get install zookeeper',
+    remedy: installAdvice('Apache ZooKeeper'),
   };
 }
 
@@ -275,7 +276,7 @@ function chromium(): Finding {
     isNeeded: false,
     what: firstLine(version),
     purpose: 'tests of the report page; any browser opens a report',
-    remedy: 'apt-get install chromium',
+    remedy: installAdvice('Chromium'),
   };
 }
 

@@ -136,7 +136,7 @@ test.each([
   [
     {},
     ['unshare', '-Ur', 'sh', '-c', 'echo 0 >/proc/sys/user/max_user_namespaces; exec "$@"', 'sh'],
-    'needs user namespaces',
+    'sudo sysctl user.max_user_namespaces=',
   ],
 ])('with %j %j the message says what is missing', (variables, prefix, sentence) => {
   const folder = newFolder();

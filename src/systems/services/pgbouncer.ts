@@ -1,5 +1,7 @@
 /** PgBouncer as the pooler in front of PostgreSQL. */
+
 import { type Orphan, PRELOAD } from '../../harness/interfaces/service-program.ts';
+import { installAdvice } from '../../harness/support/install-advice.ts';
 import type { Rule } from '../../harness/world/programs/script-arguments.ts';
 import type { Description, Login, Pooler } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
@@ -20,9 +22,9 @@ export const POOLER: Rule = [
   (value) => MODES.includes(value) || SETTINGS[1](value),
 ];
 
-const FIND = `PATH=$PATH:/usr/sbin:/usr/local/bin
+const FIND = `PATH=$PATH:/usr/sbin:/usr/local/bin:/opt/homebrew/bin
 if ! command -v pgbouncer >/dev/null; then
-  echo 'error: PgBouncer is not installed. Run apt-get install pgbouncer, or leave out the pooler of postgres().' >&2
+  echo 'error: PgBouncer is not installed. Leave out the pooler of postgres(), or ${installAdvice('PgBouncer')}' >&2
   exit 1
 fi`;
 

@@ -1,8 +1,10 @@
 /** PostgreSQL as a service that an application under test uses. */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type Orphan, PRELOAD } from '../../harness/interfaces/service-program.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import { installAdvice } from '../../harness/support/install-advice.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
@@ -57,14 +59,25 @@ const MIGRATION: Rule = [
   },
 ];
 
-/** Distributions keep the server out of the PATH. */
+/** Where installations lie that are not in the PATH: conda, Homebrew, Red Hat and Debian. A later folder wins, and so does a later version. */
+const USUAL_FOLDERS = [
+  '"$HOME"/miniforge3/bin "$HOME"/miniconda3/bin "$HOME"/micromamba/bin',
+  '/home/linuxbrew/.linuxbrew/opt/postgresql*/bin /usr/local/opt/postgresql*/bin /opt/homebrew/opt/postgresql*/bin',
+  '/usr/local/bin /usr/pgsql-[1-9][0-9]/bin /usr/lib/postgresql/[1-9][0-9]/bin',
+].join(' ');
+
+/** Puts the first complete installation at the front of the PATH. Client packages, such as Homebrew's libpq, have initdb but no server. */
 const FIND = `set -e
-for folder in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin /opt/homebrew/opt/postgresql*/bin; do usual=$folder:$usual; done
-PATH=$PATH:$usual/usr/local/bin
-if ! command -v initdb >/dev/null; then
-  echo 'error: PostgreSQL is not installed. Run apt-get install postgresql, or give postgres() an image.' >&2
+usual=
+for folder in ${USUAL_FOLDERS}; do usual=$folder:$usual; done
+folders=$PATH:$usual
+until folder=\${folders%%:*} && [ -x "$folder/postgres" ] && [ -x "$folder/initdb" ] && [ -x "$folder/pg_ctl" ]; do
+  folders=\${folders#*:}
+  [ -z "$folders" ] || continue
+  echo 'error: the PostgreSQL server is not installed. Give postgres() an image, or ${installAdvice('PostgreSQL')}' >&2
   exit 1
-fi`;
+done
+PATH=$folder:$PATH`;
 
 /** The server keeps only a hash of the password. Every client knows the method `password`, and the connection stays on this host. */
 const installScript = (hasReplicas: boolean): string => `${FIND}

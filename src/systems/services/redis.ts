@@ -1,6 +1,8 @@
 /** Redis as a service that an application under test uses. */
+
 import { PRELOAD } from '../../harness/interfaces/service-program.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import { installAdvice } from '../../harness/support/install-advice.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
 import { checkOptionsBy, type Rule } from '../../harness/world/programs/script-arguments.ts';
 import { askText } from '../../harness/world/real/probes.ts';
@@ -51,7 +53,7 @@ function durabilityNoteOf(
 
 const FIND = `for name in redis valkey ''; do ! command -v "$name"-server >/dev/null 2>&1 || break; done
 if [ -z "$name" ]; then
-  echo 'error: Redis is not installed. Run apt-get install redis-server, or give redis() an image.' >&2
+  echo 'error: Redis is not installed. Give redis() an image, or ${installAdvice('Redis')}' >&2
   exit 1
 fi`;
 

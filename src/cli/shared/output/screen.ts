@@ -11,7 +11,8 @@ export type Output = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'>;
 type Style = Parameters<typeof styleText>[0];
 
 /** A line of text ends with the command that it names. */
-const COMMAND = /(?<![^ ])(?:npm (?:run|ci|install)|npx|curl|docker|sudo|apt-get|sysctl) .*/;
+const COMMAND =
+  /(?<![^ ])(?:npm (?:run|ci|install)|npx|curl|docker|sudo|apt-get|dnf|brew|conda|sysctl) .*/;
 /** A line that has only one of Umpire's commands is never shortened. */
 const ONLY_COMMAND = /^[✕a-z]* +(?:npm run|npx umpire) /;
 /** The value in a line such as `report  my runs/report.html`. */

@@ -3,14 +3,17 @@
  * below that of the harness. The kernel ends all of it with the first process of the pid namespace, so nothing has to be
  * cleaned up, not even after `kill -9`.
  */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { readFileSync, readlinkSync } from 'node:fs';
+import { readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { exitWith } from '../../../build/early-exit.ts';
 import type { WorldName } from '../../interfaces/world.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
 import { HarnessError } from '../../support/harness-error.ts';
+import { installAdvice } from '../../support/install-advice.ts';
 import { SCRATCH } from '../../support/temporary-folder.ts';
+import { userNamespaceRemedy } from '../../support/user-namespaces.ts';
 import { type Obstacle, requireWorld, whyNotOnPlatform } from '../shared/platform.ts';
 
 /** Names the network namespace that was made for the harness. */
@@ -161,25 +164,8 @@ export function tryInNamespaces(script: string): string | undefined {
 }
 
 function remedyFor(why: string): string {
-  if (why.includes('ENOENT')) return 'apt-get install util-linux iproute2';
+  if (why.includes('ENOENT')) return installAdvice('util-linux and iproute2');
   if (why.includes('ETIMEDOUT')) return 'try again when this host is less busy';
-  if (why.includes('not found')) return 'apt-get install iproute2';
-  if (readSetting('kernel/apparmor_restrict_unprivileged_userns') === '1') {
-    return 'run as root, or allow it: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0';
-  }
-  if (readSetting('kernel/unprivileged_userns_clone') === '0') {
-    return 'run as root, or allow it: sudo sysctl kernel.unprivileged_userns_clone=1';
-  }
-  if (readSetting('user/max_user_namespaces') === '0') {
-    return 'run as root, or allow it: sudo sysctl user.max_user_namespaces=10000';
-  }
-  return 'run as root; a container needs --privileged';
-}
-
-function readSetting(name: string): string | undefined {
-  try {
-    return readFileSync(`/proc/sys/${name}`, 'latin1').trim();
-  } catch {
-    return undefined;
-  }
+  if (why.includes('not found')) return installAdvice('iproute2');
+  return `without root they need user namespaces: ${userNamespaceRemedy()}`;
 }

@@ -2,6 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import type { Support } from '../../interfaces/primitives.ts';
+import { installAdvice } from '../../support/install-advice.ts';
 import { BREAK_TRIAL } from '../real/filter-rules.ts';
 import { netemCommands } from '../real/netem.ts';
 import { tryInNamespaces } from './enter.ts';
@@ -53,12 +54,18 @@ export function namespaceLinks(): Support {
   const needing = (need: string, why: string | undefined) => ({ gap: why && `${need}: ${why}` });
   return {
     cut: {},
-    break: needing('a broken connection needs nft (apt-get install nftables)', whyNoTool('breaks')),
+    break: needing(
+      `a broken connection needs nft (${installAdvice('nftables')})`,
+      whyNoTool('breaks'),
+    ),
     delay: needing(
       'a delay needs the kernel module sch_netem or vxlan',
       whyNoTool('netem') && whyNoTool('vxlan'),
     ),
-    'lose-packets': needing('packet loss needs nft (apt-get install nftables)', whyNoTool('nft')),
+    'lose-packets': needing(
+      `packet loss needs nft (${installAdvice('nftables')})`,
+      whyNoTool('nft'),
+    ),
     'cut-clients': needing(
       'a cut of clients needs a kernel with policy routing',
       whyNoTool('rule'),

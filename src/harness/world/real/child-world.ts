@@ -7,6 +7,7 @@ import type { Support } from '../../interfaces/primitives.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import { HarnessError } from '../../support/harness-error.ts';
+import { installAdvice } from '../../support/install-advice.ts';
 import { whyNoMount } from '../fuse/mount.ts';
 import { ModuleChannel } from '../module/channel.ts';
 import { moduleCommand } from '../module/module-command.ts';
@@ -17,7 +18,7 @@ import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';
 import { SocketRelay } from './socket-relay.ts';
 
-const NO_FAKETIME = 'libfaketime is not installed (apt-get install faketime)';
+const NO_FAKETIME = `libfaketime is not installed (${installAdvice('libfaketime')})`;
 
 /** The primitives of child processes, whatever their network is. */
 export function childSupport(system: System): Support {

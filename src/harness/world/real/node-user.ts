@@ -1,9 +1,11 @@
 /** Runs the program of a node as another user. */
+
 import { spawnSync } from 'node:child_process';
 import { chmodSync, lchownSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { SCRATCH } from '../../support/temporary-folder.ts';
+import { userNamespaceRemedy } from '../../support/user-namespaces.ts';
 
 interface Ids {
   readonly uid: number;
@@ -33,13 +35,18 @@ export function prepareUser(
   return ['setpriv', `--reuid=${ids.uid}`, `--regid=${ids.gid}`, groups, '--'];
 }
 
+/** The exit code of `unshare` if the kernel refuses. */
+const DENIED = 1;
+let mayUnshare = false;
+
 /** In a user namespace of its own, a process can have the id of another user and keep its files. */
-const seemingToBe = ({ uid, gid }: Ids): readonly string[] => [
-  'unshare',
-  `--map-user=${uid}`,
-  `--map-group=${gid}`,
-  '--',
-];
+function seemingToBe({ uid, gid }: Ids): readonly string[] {
+  const options = [`--map-user=${uid}`, `--map-group=${gid}`, '--'];
+  mayUnshare ||= spawnSync('unshare', [...options, 'true']).status !== DENIED;
+  if (!mayUnshare)
+    throw new Error(`running as the user ${uid} needs user namespaces: ${userNamespaceRemedy()}`);
+  return ['unshare', ...options];
+}
 
 function idsOf(user: string): Ids {
   const [, uid, gid = uid] = /^(\d+)(?::(\d+))?$/.exec(user) ?? [];

@@ -1,9 +1,11 @@
 /** Compiles the scheduler and the libraries of this folder at their first use. */
+
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { projectRoot } from '../../../build/installation.ts';
+import { installAdvice } from '../../support/install-advice.ts';
 import { keptFile } from '../../support/kept-files.ts';
 
 export interface StepperTools {
@@ -57,10 +59,10 @@ function compiled(name: keyof StepperTools, libc: string): string {
       encoding: 'utf8',
     });
     if (error !== undefined)
-      throw new Error(`it needs the C compiler ${compiler} (apt-get install gcc libc6-dev)`);
+      throw new Error(`it needs the C compiler ${compiler} (${installAdvice('a C compiler')})`);
     if (status !== 0) {
       const [first = stderr] = /^.*error.*$/m.exec(stderr) ?? [];
-      throw new Error(`${compiler} fails (apt-get install gcc libc6-dev): ${first.trim()}`);
+      throw new Error(`${compiler} fails (${installAdvice('a C compiler')}): ${first.trim()}`);
     }
   });
 }
@@ -72,7 +74,10 @@ export function stepperTools(): StepperTools {
   if (tools !== undefined) return tools;
   const isFit = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
   const libc = isFit && spawnSync('getconf', ['GNU_LIBC_VERSION'], { encoding: 'utf8' }).stdout;
-  if (!libc) throw new Error('it needs Linux on x86-64 or arm64, with the GNU C library');
+  if (!libc)
+    throw new Error(
+      'it needs Linux on x86-64 or arm64, with the GNU C library. On macOS and Windows, use the dev container: docs/reference/install.md#dev-container',
+    );
   tools = {
     scheduler: compiled('scheduler', libc),
     library: compiled('library', libc),

@@ -1,8 +1,10 @@
 /** The harness's end of one scheduler (native/scheduler/scheduler.c). Each exchange blocks, so simulated time does not pass while a program runs. */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, readSync, writeSync } from 'node:fs';
 import { getSystemErrorName } from 'node:util';
 import { messageOf } from '../../../base/thrown.ts';
+import { userNamespaceRemedy } from '../../support/user-namespaces.ts';
 import { STEP_LIMIT_MS } from '../shared/watchdog.ts';
 import { OWN_FOLDER } from './launch.ts';
 import { decodedAt, encoded, HEAD_BYTES, type Order, type StepRecord, sizeAt } from './records.ts';
@@ -123,11 +125,15 @@ const LOST: StepRecord = {
   bytes: Buffer.from('has lost its scheduler'),
 };
 
+/** The text with which sandbox.c reports that the kernel has refused a namespace. */
+const NO_NAMESPACES = 'needs user namespaces';
+
 /** For the records `failed` and `unknown-call`. The text continues the name of the machine. */
 export function describeFailure({ kind, bytes, value }: StepRecord): string {
   if (kind === 'unknown-call')
     return `makes the system call ${nameOfCall(value)}, which Umpire does not know`;
-  return value === 0 ? `${bytes}` : `${bytes} (${getSystemErrorName(-value)})`;
+  const text = value === 0 ? `${bytes}` : `${bytes} (${getSystemErrorName(-value)})`;
+  return `${bytes}` === NO_NAMESPACES ? `${text}: ${userNamespaceRemedy()}` : text;
 }
 
 /** Returns what this host lacks to run a real program on the simulated clock. */

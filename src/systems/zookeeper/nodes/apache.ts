@@ -3,6 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HarnessError } from '../../../harness/support/harness-error.ts';
+import { installAdvice } from '../../../harness/support/install-advice.ts';
 import { homeOfJava } from '../../../harness/world/container/image-base.ts';
 
 /** Of Debian's package. */
@@ -38,7 +39,7 @@ export function findApache(jars = DEBIAN_JARS): ApacheInstallation {
       `Apache ZooKeeper is not on this host: ${
         classPath === undefined ? `${folder} has no zookeeper jar` : 'java is not installed'
       }`,
-      'Run apt-get install zookeeper, or name an unpacked distribution with --jars.',
+      `Name an unpacked distribution with --jars, or ${installAdvice('Apache ZooKeeper')}`,
     );
   }
   const java = join(javaHome, 'bin/java');
