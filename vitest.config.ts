@@ -36,7 +36,7 @@ process.env.UMPIRE_BASE_IMAGE = 'host';
 // Node.js reads these certificates at each start, which takes longer than the rest of the start. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
-// The tests start the same programs hundreds of times. From version 22 on, Node.js keeps their compiled code here.
+// The tests start the same programs hundreds of times. Node.js keeps their compiled code here.
 process.env.NODE_COMPILE_CACHE = join(import.meta.dirname, 'node_modules/.cache/compiled');
 
 // With its default, the garbage collector of esbuild takes a large part of the time of each bundle.

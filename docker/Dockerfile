@@ -4,7 +4,7 @@
 #
 # Plain syntax of the legacy builder. `umpire image` builds both; where the base can't be pulled it packs
 # one from the host, which has the tools in it already.
-ARG BASE_IMAGE=node:24-slim
+ARG BASE_IMAGE=node:26-slim
 
 FROM ${BASE_IMAGE} AS server
 COPY main.mjs /opt/umpire/main.mjs

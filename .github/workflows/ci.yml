@@ -24,39 +24,23 @@ jobs:
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24]
     steps:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # The test of upgrades builds a released server.
       - name: Allow ordinary users to make user namespaces
         run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: bash .ci/in-debian ${{ matrix.node }} .ci/run
+      - run: bash .ci/in-debian .ci/run
       - uses: actions/upload-artifact@v7
         if: always()
         with:
-          name: umpire-node-${{ matrix.node }}
+          name: umpire-ci
           # The upload would follow the link `latest`, and so take its job twice.
           path: |
             store/ci
             !store/ci/**/latest
           include-hidden-files: true # `check` reads the folders `.removed` of the servers.
           retention-days: 14
-  programs:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 26
-          cache: npm
-      - run: npm ci
-      # Unlike that of conda-forge, this build has Temporal.
-      - run: bash .ci/programs test/process/temporal.test.ts test/process/node-clock.test.ts
   jepsen:
     if: github.event_name != 'push'
     runs-on: ubuntu-24.04
@@ -65,12 +49,11 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
-      - run: npm run jepsen -- $SIZE
+      - run: npm run jepsen -- ${{ (github.event_name == 'schedule' || inputs.nightly) && '--full --budget 30m' || '' }}
         env:
-          SIZE: ${{ (github.event_name == 'schedule' || inputs.nightly) && '--full --budget 30m' || '' }}
           UMPIRE_BASE_IMAGE: host
       - uses: actions/upload-artifact@v7
         if: always()
@@ -96,4 +79,4 @@ jobs:
           fetch-depth: 0
       - name: Allow ordinary users to make user namespaces
         run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: bash .ci/in-debian 24 .ci/long --shard ${{ matrix.shard }}/8
+      - run: bash .ci/in-debian .ci/long --shard ${{ matrix.shard }}/8

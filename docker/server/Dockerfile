@@ -4,7 +4,7 @@
 #   docker run -p 127.0.0.1:2181:2181 -v zookeeper:/data -v zookeeper-log:/datalog umpire-zookeeper
 #
 # Directories, ports and variables (ZOO_MY_ID, ZOO_SERVERS, …) are those of Docker's official image `zookeeper`.
-ARG BASE_IMAGE=node:24-slim
+ARG BASE_IMAGE=node:26-slim
 FROM ${BASE_IMAGE}
 RUN node -e "for (const path of ['/conf', '/data', '/datalog']) { fs.mkdirSync(path); fs.chownSync(path, 1000, 1000); }"
 COPY licenses.txt /opt/umpire/licenses.txt

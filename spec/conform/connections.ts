@@ -144,7 +144,7 @@ function pairsOf({ made, heard }: Link): ReadonlyMap<Heard, Made> {
     }
   }
   const pairs = new Map<Heard, Made>();
-  for (let i = 0, j = 0; i < made.length && j < heard.length; ) {
+  for (let i = 0, j = 0; i < made.length && j < heard.length;) {
     if (at(i, j) === paired(i, j)) pairs.set(heard[j++] as Heard, made[i++] as Made);
     else if (at(i, j) === at(i, j + 1)) j++;
     else i++;

@@ -333,7 +333,7 @@ export class WireWalk extends Walk {
     const ways = new Map<string, WireWalk>();
     let refusal: Refusal | undefined;
     let at: WireWalk = this;
-    for (let isGoingOn = true; isGoingOn; ) {
+    for (let isGoingOn = true; isGoingOn;) {
       const end = at.fork();
       if (end.#end(i, testimony)) {
         const { acceptedEpoch, currentEpoch, log } = end.server(i);

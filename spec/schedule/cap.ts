@@ -16,8 +16,7 @@ interface Request {
 type LinkStep = { readonly action: 'cut' | 'heal' };
 
 export type CapStep =
-  | LinkStep
-  | (Request & { readonly isAnswered: boolean; readonly isCut: boolean });
+  LinkStep | (Request & { readonly isAnswered: boolean; readonly isCut: boolean });
 
 /** A write, the counterexample, the other requests that are possible during the cut, the heal, and a read of each replica. */
 export function capBehaviour(policy: number, prng: Prng): readonly CapStep[] {

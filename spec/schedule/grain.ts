@@ -51,7 +51,7 @@ export function inTurns(fine: Spec<State>): Spec<TurnState> {
 export function untilNoneOf<S>(spec: Spec<S>): (state: S) => S {
   const stepper = new Stepper(spec);
   return (before) => {
-    for (let state = before; ; ) {
+    for (let state = before; ;) {
       let first: readonly [number, Params] | undefined;
       stepper.forEach(state, (action, params) => {
         first ??= [action, { ...params }];

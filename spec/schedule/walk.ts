@@ -23,7 +23,7 @@ export function* walk(
   const taken = new Map<string, number>();
   const { faultPerMille = 1000, calmUntil } = options;
   let isCalm = calmUntil !== undefined;
-  for (let before = start; ; ) {
+  for (let before = start; ;) {
     const here = abstractOf(before);
     const timesOf = ({ action }: ModelStep): number => taken.get(`${action} in ${here}`) ?? 0;
     const all = choices(spec, before);

@@ -18,19 +18,11 @@ export class NumberLiteral {
 
 /** `JSON.stringify` with bigints and literals. A double above 2^53 gets an exponent, so that it is not taken for exact. */
 export function exactText(value: unknown, indent?: number): string {
-  let mark = '#0#';
-  let hasMarks = false;
-  function marked(this: Readonly<Record<string, unknown>>, key: string, member: unknown): unknown {
+  function exact(this: Readonly<Record<string, unknown>>, key: string, member: unknown): unknown {
     const word = wordOf(this[key]);
-    hasMarks ||= word !== undefined;
-    return word === undefined ? member : mark + word;
+    return word === undefined ? member : JSON.rawJSON(word);
   }
-  const text = JSON.stringify(value, marked, indent);
-  if (!hasMarks) return text;
-  // Node.js 20 has no JSON.rawJSON. So these numbers are written as strings, with a mark that no other string has.
-  const taken = new Set(text.match(/"#\d+#/g));
-  for (let count = 1; taken.has(`"${mark}`); count++) mark = `#${count}#`;
-  return JSON.stringify(value, marked, indent).replace(new RegExp(`"${mark}([^"]+)"`, 'g'), '$1');
+  return JSON.stringify(value, exact, indent);
 }
 
 function wordOf(value: unknown): string | undefined {

@@ -42,10 +42,3 @@ export function plainArray(bytes: Uint8Array): Uint8Array {
     ? bytes
     : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
-
-const { set } = Uint8Array.prototype;
-
-/** Does the same as `target.set(source, at)`. Node.js 20 looks up the methods of a typed array anew at each call. */
-export function setBytes(target: Uint8Array, source: Uint8Array, at: number): void {
-  set.call(target, source, at);
-}

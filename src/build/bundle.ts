@@ -58,7 +58,7 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
     sourceRoot: `${pathToFileURL(resolve(projectRoot)).href}/`,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap: hasSourceMap && 'inline',
     sourcesContent: false,
     write: false,

@@ -65,7 +65,7 @@ const keepAddresses: Plugin = {
 
 export const cloneBuildOptions = (outdir: string): BuildOptions => ({
   ...{ absWorkingDir: projectRoot, entryPoints: moduleSources(), outdir },
-  ...{ bundle: true, splitting: true, platform: 'node', target: 'node20', format: 'esm' },
+  ...{ bundle: true, splitting: true, platform: 'node', target: 'node26', format: 'esm' },
   external: [...Object.keys(readManifest().peerDependencies), 'esbuild', 'typescript'],
   banner: { js: REQUIRE },
   plugins: [keepAddresses],

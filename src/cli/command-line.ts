@@ -40,5 +40,5 @@ try {
     process.stderr.write(`${new Screen(process.stderr).format(describeError(known))}\n`);
   }
 }
-// Exit explicitly, once everything is written: Node 20 can hang at shutdown on handles that worker threads left.
+// Exit explicitly, once everything is written: a test file or a worker thread may have left handles open.
 process.stdout.write('', () => process.stderr.write('', () => exitWith(exitCode)));

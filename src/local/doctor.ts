@@ -21,6 +21,7 @@ import { namespaceLinks, whyNoTool } from '../harness/world/namespace/link-tools
 import { faketimeLibrary } from '../harness/world/real/clock-fault.ts';
 import { whyNotOnPlatform } from '../harness/world/shared/platform.ts';
 import { whyNoStepper } from '../harness/world/stepped/stepper.ts';
+import { apacheInstallAdvice } from '../systems/zookeeper/nodes/apache.ts';
 
 export interface Finding {
   readonly name: string;
@@ -262,7 +263,7 @@ function java(): Finding {
     isNeeded: false,
     what: `java: ${firstLine(version)}; jar: ${jar ?? 'not found'}`,
     purpose: 'the control of conformance tests, and peer of mixed ensembles',
-    remedy: installAdvice('Apache ZooKeeper'),
+    remedy: apacheInstallAdvice(),
   };
 }
 

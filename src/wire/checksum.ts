@@ -4,7 +4,6 @@
  * java.util.zip.Adler32 and CRC32.
  * The packages `adler-32` and `crc-32` cannot read a range of an array, and `adler-32` is three times slower from 1 kB on.
  */
-import { setBytes } from '../base/slab.ts';
 
 export const ADLER32_EMPTY = 1;
 
@@ -25,7 +24,7 @@ const ADLER_BLOCK_WORDS = 22;
 function copyWords(bytes: Uint8Array, start: number, stop: number): number {
   const end = Math.min(start + copy.length, stop);
   // A part of an array is slow to make.
-  setBytes(copy, end - start === bytes.length ? bytes : bytes.subarray(start, end), 0);
+  copy.set(end - start === bytes.length ? bytes : bytes.subarray(start, end), 0);
   return (end - start) >>> 2;
 }
 
@@ -61,7 +60,7 @@ export function adler32(
 function adler32OfWords(count: number, previous: number): number {
   let low = previous & 0xffff;
   let high = previous >>> 16;
-  for (let word = 0; word < count; ) {
+  for (let word = 0; word < count;) {
     const end = Math.min(word + ADLER_BLOCK_WORDS, count);
     high += 4 * (end - word) * low;
     // Each integer has two sums: of the first and the third bytes, and of the second and the fourth.

@@ -11,7 +11,7 @@
  * Upstream: BinaryInputArchive, BinaryOutputArchive, zookeeper.jute.
  */
 import { longOf, setLong } from '../base/long.ts';
-import { copyBytes, setBytes } from '../base/slab.ts';
+import { copyBytes } from '../base/slab.ts';
 import { StacklessError } from '../base/stackless-error.ts';
 
 /**
@@ -443,7 +443,7 @@ export class JuteWriter {
   raw(bytes: Uint8Array): void {
     // Grow first: the write target may move.
     const at = this.#grow(bytes.length);
-    setBytes(this.#scratch.bytes, bytes, at);
+    this.#scratch.bytes.set(bytes, at);
   }
   /** Overwrites an int that was written before, for lengths known only afterwards. */
   patchInt(at: number, value: number): void {

@@ -199,14 +199,7 @@ class Chunker {
 }
 
 type Part =
-  | 'header'
-  | 'session-count'
-  | 'session'
-  | 'acl-count'
-  | 'acl'
-  | 'node'
-  | 'trailer'
-  | 'done';
+  'header' | 'session-count' | 'session' | 'acl-count' | 'acl' | 'node' | 'trailer' | 'done';
 
 const HEADER_SIZE_BYTES = 16;
 const SEAL_SIZE_BYTES = 13;

@@ -13,7 +13,7 @@
  * number as text. Upstream: FileTxnLog, FilePadding, QuorumPeer.writeLongToFile.
  */
 import { ByteQueue } from '../base/byte-queue.ts';
-import { copyBytes, setBytes } from '../base/slab.ts';
+import { copyBytes } from '../base/slab.ts';
 import { ADLER32_EMPTY, adler32 } from './checksum.ts';
 import { counterOf, EPOCH_MAX, epochOf, type Zxid, zxidFrom } from './zxid.ts';
 
@@ -105,7 +105,7 @@ export function encodeLogEntry(payload: Uint8Array): Uint8Array {
 export function writeLogEntry(target: Uint8Array, at: number, payload: Uint8Array): number {
   writeInt(target, at + 4, adler32(payload));
   writeInt(target, at + 8, payload.length);
-  setBytes(target, payload, at + ENTRY_HEAD_SIZE_BYTES);
+  target.set(payload, at + ENTRY_HEAD_SIZE_BYTES);
   const end = at + logEntrySizeBytes(payload);
   target[end - 1] = END_OF_ENTRY;
   return end;

@@ -1,5 +1,5 @@
 /** Arbitrary values of a codec, from what it says that it is made of. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Codec, Shape } from '../../src/wire/jute.ts';
 
 /** Any text that UTF-8 can carry; lone surrogates have no encoding. */

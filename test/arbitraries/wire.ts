@@ -1,7 +1,7 @@
 /**
  * Arbitraries for what is more than one record: transactions, multis, packets, election messages.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   CloseSessionTxn,
   ConnectRequest,

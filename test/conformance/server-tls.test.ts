@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createServer, type EmbeddedServer } from '../../src/api/server.ts';
 import { isDistinguishedName } from '../../src/server/core/access/distinguished-name.ts';
@@ -87,13 +87,13 @@ describe.skipIf(!hasJava)('names of certificate owners', () => {
     return der(0x30, ...name.map((attributes) => der(0x31, ...attributes)));
   });
 
-  it('have the text that Java gives them', () => {
-    const samples = fc.sample(names, { numRuns: 2000, seed: 1 });
+  it('have the text that Java gives them', async () => {
+    const samples = await fc.sample(names, { numRuns: 2000, seed: 1 });
     const ours = samples.map((name) => Buffer.from(nameText(name)).toString('base64'));
     expect(ours).toEqual(java(samples).map((line) => line.split(' ')[1]));
   });
 
-  it('are accepted in ACLs if Java accepts them', () => {
+  it('are accepted in ACLs if Java accepts them', async () => {
     const pieces = [
       'CN=',
       'O=',
@@ -110,7 +110,7 @@ describe.skipIf(!hasJava)('names of certificate owners', () => {
       '<',
     ];
     const texts = fc.string({ unit: fc.constantFrom(...pieces), maxLength: 6 });
-    const samples = fc.sample(texts, { numRuns: 3000, seed: 1 });
+    const samples = await fc.sample(texts, { numRuns: 3000, seed: 1 });
     const ours = samples.map((sample) => `${isDistinguishedName(sample)}`);
     const encoded = samples.map((sample) => Buffer.from(sample));
     expect(ours).toEqual(java(encoded).map((line) => line.split(' ')[0]));

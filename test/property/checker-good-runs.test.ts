@@ -1,5 +1,5 @@
 /** No checker cries wolf: whatever a correct ensemble does passes, and every checker looked at something. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { checkServers } from '../../src/systems/zookeeper/checkers/server-checks.ts';
@@ -29,9 +29,9 @@ const suites = [
 ] as const;
 
 describe('runs of a correct ensemble pass', () => {
-  test.each(suites)('%s', (workload, check) => {
+  test.each(suites)('%s', async (workload, check) => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), options, (seed, shape) => {
         const run = goodRun(workload, seed.toString(16), shape);
         const results = [...check(run), ...checkServers(run)];

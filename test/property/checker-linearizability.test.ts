@@ -3,7 +3,7 @@
  * Small histories, many of them, with and without reductions; and what the search claims beyond its
  * verdict (orders, prefixes, cores) is checked too.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { checkLinearizable } from '../../src/checker/linearizability/check.ts';
@@ -142,11 +142,11 @@ function callsOf(model: Model, operations: readonly Operation[]): Call[] {
 }
 
 describe('the search agrees with the definition', () => {
-  test.each(Object.keys(subjects))('%s', (name) => {
+  test.each(Object.keys(subjects))('%s', async (name) => {
     const subject = subjects[name] as Subject;
     const { model } = subject;
     const counts = { linearizable: 0, 'non-linearizable': 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.array(fc.bigInt({ min: 0n, max: 5n })), (drawn, hints) => {
         const operations = pairOperations(historyOf(subject, drawn));
         const calls = callsOf(model, operations);

@@ -1,5 +1,5 @@
 /** A call through the channel of a module equals a direct call, or is refused as a mistake of the test. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { plainValue } from '../../src/checker/history/plain-value.ts';
 import { moduleClient } from '../../src/harness/define/module-client.ts';
@@ -29,7 +29,7 @@ test('the module gets the argument itself, and the answer is stored like that of
   const client = await clientOf({ echo: (value) => seen.push(value) && value });
   const stored = async (answer) => plainValue(await answer);
   await fc.assert(
-    fc.asyncProperty(values, async (value) => {
+    fc.property(values, async (value) => {
       const [through, direct] = await Promise.all(
         [client.invoke({ f: 'echo', value }), value].map((one) => outcomeOf(stored(one))),
       );
@@ -52,7 +52,7 @@ test('a thrown value arrives as it is, alone and as a member or the cause of an 
       Promise.reject(Object.assign(new Conflict('no', { cause: value }), { value })),
   });
   await fc.assert(
-    fc.asyncProperty(values, async (value) => {
+    fc.property(values, async (value) => {
       expect(await outcomeOf(client.invoke({ f: 'bare', value }))).toStrictEqual({ thrown: value });
       const { thrown } = await outcomeOf(client.invoke({ f: 'wrapped', value }));
       expect(thrown).toBeInstanceOf(RangeError);

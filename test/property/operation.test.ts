@@ -1,5 +1,5 @@
 /** Requests as the server reads them by hand, against the codecs of the protocol. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type Operation,
@@ -41,10 +41,10 @@ function withoutSum({ pathSum, ...operation }: Operation): object {
   return operation;
 }
 
-test('a path is the text that a reader finds, with the sum of its key', () => {
+test('a path is the text that a reader finds, with the sum of its key', async () => {
   const known = fc.constantFrom(...paths).map((path) => encode(nullableUstring, path));
   const anyBytes = fc.uint8Array({ maxLength: 70 }).map((bytes) => encode(buffer, bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(known, anyBytes), (bytes) => {
       const path = decode(nullableUstring, bytes);
       const reader = readerOf(bytes);
@@ -59,13 +59,13 @@ test.each([
   ['setData', SetDataRequest.plain],
   ['create', CreateRequest.plain],
   ['create2', CreateRequest.plain],
-] as const)('%s is what its codec reads', (name, plain) => {
+] as const)('%s is what its codec reads', async (name, plain) => {
   const codec = plain as Codec<{ readonly path: string | null }>;
   const type = OpCode[name];
   const bodies = fc
     .tuple(valueOf(codec), fc.constantFrom(...paths))
     .map(([request, path]) => encode(codec, { ...request, path }));
-  fc.assert(
+  await fc.assert(
     fc.property(anyDamaged(bodies), (body) => {
       const request = tryDecode(codec, body);
       const path = request?.path ?? (request !== undefined && name === 'setData' ? '' : undefined);
@@ -78,12 +78,12 @@ test.each([
   );
 });
 
-test('a multi is what its codec reads', () => {
+test('a multi is what its codec reads', async () => {
   const writes = fc.array(
     fc.constantFrom(...paths.filter((path) => path !== null)).map((path) => multiSetData(path)),
   );
   let comparedCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyDamaged(fc.oneof(anyMultiRequest, writes).map(multiBody)), (body) => {
       const parts = tryDecode(MultiRequest, body);
       const operations = readMulti(body, tree)?.map(withoutSum);

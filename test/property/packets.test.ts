@@ -1,5 +1,5 @@
 /** The quick ways to write, gather and read quorum packets, against the plain ones. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ConnectionId } from '../../src/base/core.ts';
 import { defaultConfig } from '../../src/server/core/context/config.ts';
@@ -33,18 +33,18 @@ function drain(next: () => QuorumPacket | undefined): Array<QuorumPacket | strin
   return read;
 }
 
-test('a packet has the bytes of its record', () => {
-  fc.assert(
+test('a packet has the bytes of its record', async () => {
+  await fc.assert(
     fc.property(anyPacket, (packet) => {
       expect(encodePacket(packet)).toEqual(encode(QuorumPacket, packet));
     }),
   );
 });
 
-test('a reader of chunks reads what tryReadPacket reads, also from damaged bytes', () => {
+test('a reader of chunks reads what tryReadPacket reads, also from damaged bytes', async () => {
   const chunk = fc.tuple(packets, fc.option(anyDamage, { freq: 2 }), fc.nat({ max: 9 }));
   const limit = fc.oneof(fc.constant(1 << 20), fc.nat({ max: 80 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(chunk, { maxLength: 3 }), limit, (chunks, maxSizeBytes) => {
       const reader = new PacketReader(maxSizeBytes);
       for (const [sent, how, start] of chunks) {
@@ -89,12 +89,12 @@ describe('the packets of one step', () => {
   const bytesOf = (effects: readonly ServerEffect[]): Buffer =>
     Buffer.concat(effects.flatMap((effect) => (effect.type === 'send' ? [effect.bytes] : [])));
 
-  test('are the same bytes as one by one, and need the same credit', () => {
+  test('are the same bytes as one by one, and need the same credit', async () => {
     const sending = fc.record({
       way: fc.constantFrom('packet', 'first', 'bytes', 'drained'),
       sizeBytes: fc.oneof(fc.nat({ max: 200 }), fc.constantFrom(5000, 13_000, 600_000)),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(sending, { maxLength: 20, size: 'max' }), (sendings) => {
         const step = (connection: PacketConnection): void => {
           for (const [index, { way, sizeBytes }] of sendings.entries()) {

@@ -1,5 +1,5 @@
 /** What every default plan has, whatever its seed. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defineSystem, defineWorkload } from '../../src/api/harness.ts';
 import { postgres, redis, zookeeper } from '../../src/api/services.ts';
@@ -52,8 +52,8 @@ function planOf(system, seed, options = {}) {
   });
 }
 
-const forAll = (holds) =>
-  fc.assert(
+const forAll = async (holds) =>
+  await fc.assert(
     fc.property(
       fc.constantFrom(...systems),
       fc.nat(),

@@ -2,7 +2,7 @@
  * The pipeline, with several requests pending at once, against a naive model that runs them one by
  * one: the same replies, the same stats, the same digest after every transaction.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Applied, Database } from '../../src/server/core/tree/database.ts';
 import { wireStat } from '../../src/server/core/tree/znode.ts';
@@ -265,9 +265,9 @@ function runBoth(
 describe('the pipeline', () => {
   it.each(['leader', 'learner'] as const)(
     'a %s answers like a server that does one request at a time',
-    (role) => {
+    async (role) => {
       const seen = new Set<number>();
-      fc.assert(
+      await fc.assert(
         fc.property(steps, (all) => {
           const { pipeline, model } = runBoth(all, undefined, new Pipeline(role));
           const { tree } = pipeline.database;
@@ -295,8 +295,8 @@ describe('the pipeline', () => {
     },
   );
 
-  it('leaves no trace of a multi that fails', () => {
-    fc.assert(
+  it('leaves no trace of a multi that fails', async () => {
+    await fc.assert(
       fc.property(steps, fc.array(part, { maxLength: 6 }), (all, parts) => {
         const { pipeline } = runBoth(all);
         const first = pipeline.propose(OpCode.create, createBody('/before', 2), SUPER);
@@ -314,8 +314,8 @@ describe('the pipeline', () => {
     );
   });
 
-  it('logs what gives the same tree again, once or twice', () => {
-    fc.assert(
+  it('logs what gives the same tree again, once or twice', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const { pipeline } = runBoth(all);
         const replayed = new Database();
@@ -332,9 +332,9 @@ describe('the pipeline', () => {
 });
 
 describe('a snapshot', () => {
-  it('read while transactions go on is the tree at its zxid', () => {
+  it('read while transactions go on is the tree at its zxid', async () => {
     let images = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.array(fc.nat(4), { minLength: 8, maxLength: 20 }), (all, pulls) => {
         let turn = 0;
         let open: { readonly take: (count: number) => boolean } | undefined;

@@ -1,7 +1,7 @@
 /** The registry's HTTP against that of Node.js, on streams in memory. */
 import { createServer, request } from 'node:http';
 import { type Duplex, duplexPair } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   encodeRequest,
@@ -92,7 +92,7 @@ test("reads what Node's client sends, with a length or in chunks, however it is 
   // With other methods Node sends a body without its length.
   const withBody = fc.constantFrom('POST', 'PUT');
   await fc.assert(
-    fc.asyncProperty(withBody, target, chunks, pieces, async (verb, path, parts, lengths) => {
+    fc.property(withBody, target, chunks, pieces, async (verb, path, parts, lengths) => {
       const bytes = await sentByNode({ method: verb, path, headers: { 'X-Own': 'ä b' } }, parts);
       const message = read(bytes, lengths).next();
       expect(message).toBeDefined();
@@ -122,7 +122,7 @@ test('refuses a line of a chunk that does not end', () => {
 
 test("is understood by Node's server", async () => {
   await fc.assert(
-    fc.asyncProperty(method, target, body, async (verb, path, text) => {
+    fc.property(method, target, body, async (verb, path, text) => {
       const whole = Buffer.from(text).toString();
       const bytes = encodeRequest(verb, 'registry', path, text);
       expect(await asNodeReads(bytes)).toEqual([{ method: verb, target: path, body: whole }]);
@@ -131,8 +131,8 @@ test("is understood by Node's server", async () => {
   );
 });
 
-test('reads its own answers', () => {
-  fc.assert(
+test('reads its own answers', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(200, 404, 503), body, pieces, (status, text, lengths) => {
       const message = read(encodeResponse({ status, body: text }, true), lengths).next();
       expect(message && responseOf(message)).toEqual({
@@ -163,7 +163,7 @@ test('refuses broken requests, or reads them as Node does', async () => {
     ),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       method,
       body,
       fc.boolean(),

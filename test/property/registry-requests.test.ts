@@ -1,5 +1,5 @@
 /** Whatever a client sends, a server of the registry answers each request once and goes on. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ConnectionId } from '../../src/base/core.ts';
 import type { ServerEffect, ServerInput } from '../../src/base/server-core.ts';
@@ -49,9 +49,9 @@ const body = fc.oneof(
 );
 const method = fc.constantFrom('GET', 'POST', 'PUT', 'DELETE', 'HEAD');
 
-test('every request is answered once', () => {
+test('every request is answered once', async () => {
   const seen = new Set<number>();
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(method, path, query, body), { minLength: 1, maxLength: 8 }),
       (requests) => {

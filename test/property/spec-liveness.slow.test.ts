@@ -2,7 +2,7 @@
  * The search for fair cycles against a dumb one: on a graph of a few states try every strongly connected
  * set of states.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSpec } from '../../spec/kernel/check.ts';
 import type { Eventually, Spec } from '../../spec/kernel/model.ts';
@@ -65,10 +65,10 @@ function isRefutable({ edges, fair, goal, kind }: Case): boolean {
   return false;
 }
 
-test('a lasso is found exactly where there is one', () => {
+test('a lasso is found exactly where there is one', async () => {
   let found = 0;
   let none = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(someCase, (one) => {
       const predicate = (s: Node): boolean => one.goal.includes(s.at);
       const goal = {

@@ -1,5 +1,5 @@
 /** The order, the equality and the store of the model checker's values, against a plain reference. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Interner } from '../../spec/kernel/store.ts';
 import { compare, equal, include, setOf } from '../../spec/kernel/value.ts';
@@ -46,25 +46,25 @@ const values = fc
   ]);
 const pairsOf = (all) => all.flatMap((one, at) => all.slice(at).map((other) => [one, other]));
 
-test('values are equal exactly if their texts are, and the order is total', () => {
+test('values are equal exactly if their texts are, and the order is total', async () => {
   const property = fc.property(values, (all) =>
     pairsOf([...all, undefined].sort(compare)).every(([one, other]) => {
       const order = textOf(one) === textOf(other) ? 0 : -1;
       return Math.sign(compare(one, other)) === order && Math.sign(compare(other, one)) === -order;
     }),
   );
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
-test('a set has each value once', () => {
+test('a set has each value once', async () => {
   const property = fc.property(values, (all) => {
     expect(setOf(all).map(textOf).sort()).toEqual([...new Set(all.map(textOf))].sort());
     expect(include([], ...all).map(textOf)).toEqual(setOf(all).map(textOf));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test('values get one number exactly if they are equal, also beside a similar value', () => {
+test('values get one number exactly if they are equal, also beside a similar value', async () => {
   const property = fc.property(values, (all) => {
     const interner = new Interner();
     return pairsOf(all).every(([one, other]) => {
@@ -75,7 +75,7 @@ test('values get one number exactly if they are equal, also beside a similar val
       );
     });
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('values without fields are refused, because each would equal any other', () => {

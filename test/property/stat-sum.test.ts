@@ -1,6 +1,6 @@
 /** Digests of nodes that are kept up to date field by field, against Node's own CRC-32 of all bytes. */
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PersistedStat } from '../../src/server/core/context/snapshot-port.ts';
 import {
@@ -44,9 +44,9 @@ const change = fc.record({
   isSumKnown: fc.boolean(),
 });
 
-test('a row and a future stat have the digest of their bytes after every change', () => {
+test('a row and a future stat have the digest of their bytes after every change', async () => {
   const creation = fc.tuple(long, long, long, fc.uint8Array());
-  fc.assert(
+  await fc.assert(
     fc.property(creation, fc.array(change), ([czxid, ctime, owner, data], changes) => {
       const stat = createdStat(czxid, ctime, owner);
       const node = new NodeTable().add({ path: PATH, data, aclKey: 1n, stat }, undefined);
@@ -84,9 +84,9 @@ test('a row and a future stat have the digest of their bytes after every change'
   );
 });
 
-test('a created node is the same as one that is added with its stat, also in the row of a removed one', () => {
+test('a created node is the same as one that is added with its stat, also in the row of a removed one', async () => {
   const creation = fc.record({ zxid: long, timeMs: long, owner: long, isChanged: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(creation), (creations) => {
       const table = new NodeTable();
       const root = { path: '', data: null, aclKey: 1n, stat: createdStat(0n, 0n, 0n) };

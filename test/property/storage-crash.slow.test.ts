@@ -4,7 +4,7 @@
  * installed snapshot takes effect whole or not at all.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
@@ -394,8 +394,8 @@ function isEqualBytes(a: Uint8Array | undefined, b: Uint8Array): boolean {
 const seed = { seed: Number(process.env.STORAGE_SEED ?? 20) };
 
 describe('storage under crashes', () => {
-  it('loses nothing durable, invents nothing and always recovers', () => {
-    fc.assert(
+  it('loses nothing durable, invents nothing and always recovers', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.constantFrom(0, 1000),
@@ -429,7 +429,7 @@ describe('storage under crashes', () => {
     }
   });
 
-  it('survives a crash at each single step of each sequence', () => {
+  it('survives a crash at each single step of each sequence', async () => {
     // A chapter of a history: perhaps a new epoch, transactions, perhaps a new log file.
     const chapter = fc
       .record({
@@ -473,7 +473,7 @@ describe('storage under crashes', () => {
       { weight: 2, arbitrary: truncation },
       { weight: 4, arbitrary: installation },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.constantFrom(0, 1000),

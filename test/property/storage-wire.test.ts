@@ -1,5 +1,5 @@
 /** Log and snapshot decoders against arbitrary bytes, in arbitrary chunks. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Acl } from '../../src/wire/client.ts';
 import { MalformedError } from '../../src/wire/jute.ts';
@@ -99,8 +99,8 @@ function damage(bytes: Uint8Array, changes: ReadonlyArray<readonly [number, numb
 }
 
 describe('snapshot decoder', () => {
-  it('gives back what was encoded, in both forms and any chunks', () => {
-    fc.assert(
+  it('gives back what was encoded, in both forms and any chunks', async () => {
+    await fc.assert(
       fc.property(content, sizes, fc.uint8Array({ maxLength: 30 }), (value, chunkSizes, after) => {
         const expected = {
           sessions: value.sessions,
@@ -131,8 +131,8 @@ describe('snapshot decoder', () => {
     );
   });
 
-  it('accepts no damaged file, and fails in no other way', () => {
-    fc.assert(
+  it('accepts no damaged file, and fails in no other way', async () => {
+    await fc.assert(
       fc.property(content, sizes, flips, fc.nat(), (value, chunkSizes, changes, cut) => {
         const good = join(encodeSnapshotFile(sourceOf(value)));
         const bytes = damage(good, changes).subarray(
@@ -155,11 +155,11 @@ describe('snapshot decoder', () => {
     );
   });
 
-  it('survives arbitrary bytes', () => {
+  it('survives arbitrary bytes', async () => {
     const start = join(
       encodeSnapshotFile(sourceOf({ zxid: 0n, treeDigest: 0n, sessions: [], acls: [], nodes: [] })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 400 }),
         sizes,
@@ -199,8 +199,8 @@ describe('log reader', () => {
   const zxidIn = ({ buffer, byteOffset }: Uint8Array): Zxid =>
     new DataView(buffer, byteOffset).getBigInt64(12) as Zxid;
 
-  it('gives back what was encoded, up to the first damage', () => {
-    fc.assert(
+  it('gives back what was encoded, up to the first damage', async () => {
+    await fc.assert(
       fc.property(
         fc.array(payload, { maxLength: 6 }),
         sizes,
@@ -231,8 +231,8 @@ describe('log reader', () => {
     );
   });
 
-  it('answers arbitrary bytes', () => {
-    fc.assert(
+  it('answers arbitrary bytes', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 300 }),
         sizes,

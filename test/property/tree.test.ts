@@ -2,7 +2,7 @@
  * The tree under transactions that no server would decide, and under the fuzzy snapshots that
  * Apache ZooKeeper writes while transactions go on.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SnapshotNode } from '../../src/server/core/context/snapshot-port.ts';
 import { Database } from '../../src/server/core/tree/database.ts';
@@ -110,9 +110,9 @@ const txns: fc.Arbitrary<Txn[]> = fc.array(
 );
 
 describe('any decodable transaction', () => {
-  it('can be applied, and leaves a sound tree', () => {
+  it('can be applied, and leaves a sound tree', async () => {
     let applied = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(txns, (all) => {
         const database = new Database();
         for (const txn of all) {
@@ -128,8 +128,8 @@ describe('any decodable transaction', () => {
     expect(applied).toBeGreaterThan(2000);
   });
 
-  it('keeps a view exact that was opened before', () => {
-    fc.assert(
+  it('keeps a view exact that was opened before', async () => {
+    await fc.assert(
       fc.property(txns, txns, fc.nat(8), (before, after, pulled) => {
         const database = new Database();
         for (const txn of before) database.apply(txn);
@@ -202,8 +202,8 @@ function reloaded(database: Database, isPlain: boolean): Database {
 }
 
 describe('a snapshot', () => {
-  it('has the same bytes, whether its nodes are encoded or copied', () => {
-    fc.assert(
+  it('has the same bytes, whether its nodes are encoded or copied', async () => {
+    await fc.assert(
       fc.property(txns, txns, (before, during) => {
         const plain = snapshotDuring(before, during, true);
         expect(snapshotDuring(before, during, false)).toBe(plain);
@@ -212,8 +212,8 @@ describe('a snapshot', () => {
     );
   });
 
-  it('loads into the same tree, whether its nodes are decoded or copied', () => {
-    fc.assert(
+  it('loads into the same tree, whether its nodes are decoded or copied', async () => {
+    await fc.assert(
       fc.property(txns, (all) => {
         const database = new Database();
         for (const txn of all) database.apply(txn);
@@ -298,11 +298,11 @@ function momentOf(database: Database): Moment {
 }
 
 describe('a fuzzy snapshot', () => {
-  it('becomes the exact tree once the log from its start is replayed', () => {
+  it('becomes the exact tree once the log from its start is replayed', async () => {
     let mixed = 0;
     const writes = fc.array(write, { minLength: 1, maxLength: 40, size: 'max' });
     const pauses = fc.array(fc.nat(3), { minLength: 5, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(writes, fc.nat(20), pauses, (all, started, delays) => {
         const pipeline = new Pipeline();
         const { database } = pipeline;

@@ -1,13 +1,13 @@
 /** A violation on the wires must mean that no behaviour of the model explains them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { describeWireRejection } from '../../spec/conform/rejection.ts';
 import { followWires } from '../../spec/conform/wire.ts';
 import { sized } from '../support/setup/size.ts';
 import { recordedWalk, walkedScopes } from '../support/wire-walks.ts';
 
-test('what a tap sees of a behaviour of the model is explained', () => {
+test('what a tap sees of a behaviour of the model is explained', async () => {
   const kinds = new Set();
   const isExplained = fc.property(fc.nat(), fc.constantFrom(...walkedScopes), (seed, scope) => {
     const seen = recordedWalk(`${seed}`, scope, 400);
@@ -18,6 +18,6 @@ test('what a tap sees of a behaviour of the model is explained', () => {
   });
   // With weights, a learner that waited for the one with the highest epoch connects again before any answer.
   const examples = [[745108526, walkedScopes[5]]];
-  fc.assert(isExplained, { numRuns: sized(75, 4000), endOnFailure: true, examples });
+  await fc.assert(isExplained, { numRuns: sized(75, 4000), endOnFailure: true, examples });
   expect([...kinds]).toEqual(expect.arrayContaining(['SNAP', 'DIFF', 'UPTODATE', 'COMMIT']));
 });

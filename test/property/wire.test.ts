@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ByteQueue } from '../../src/base/byte-queue.ts';
 import { halvesOf, longOf, setLong } from '../../src/base/long.ts';
@@ -93,8 +93,8 @@ describe('round trips', () => {
     expect(records.length).toBeGreaterThanOrEqual(45);
   });
 
-  test.each(records)('$name', ({ codec, values }) => {
-    fc.assert(
+  test.each(records)('$name', async ({ codec, values }) => {
+    await fc.assert(
       fc.property(values, (value) => {
         const bytes = encode(codec, value);
         const reader = new JuteReader(bytes);
@@ -118,18 +118,21 @@ describe('round trips', () => {
     expect(tunedRecords.length).toBeGreaterThanOrEqual(14);
   });
 
-  test.each(tunedRecords)('$name is the same by hand and from its fields', ({ codec, values }) => {
-    const { plain } = codec as Codec<unknown> & { readonly plain: Codec<unknown> };
-    fc.assert(
-      fc.property(values, anyDamage, (value, harm) => {
-        const bytes = encode(plain, value);
-        expect(encode(codec, value)).toEqual(bytes);
-        const damaged = damage(bytes, harm);
-        expect(read(codec, damaged)).toEqual(read(plain, damaged));
-      }),
-      { numRuns: 100 },
-    );
-  });
+  test.each(tunedRecords)(
+    '$name is the same by hand and from its fields',
+    async ({ codec, values }) => {
+      const { plain } = codec as Codec<unknown> & { readonly plain: Codec<unknown> };
+      await fc.assert(
+        fc.property(values, anyDamage, (value, harm) => {
+          const bytes = encode(plain, value);
+          expect(encode(codec, value)).toEqual(bytes);
+          const damaged = damage(bytes, harm);
+          expect(read(codec, damaged)).toEqual(read(plain, damaged));
+        }),
+        { numRuns: 100 },
+      );
+    },
+  );
 
   test('the usual ACL of a new node is the same by hand, also if one byte differs or is missing', () => {
     const node = { path: '/a', data: null, acl: client.OPEN_ACL };
@@ -146,8 +149,8 @@ describe('round trips', () => {
     }
   });
 
-  test('transactions, with and without digest', () => {
-    fc.assert(
+  test('transactions, with and without digest', async () => {
+    await fc.assert(
       fc.property(anyTxn, (value) => {
         expect(txn.decodeTxn(txn.encodeTxn(value))).toEqual(value);
       }),
@@ -155,13 +158,13 @@ describe('round trips', () => {
     );
   });
 
-  test('notifications and initial messages', () => {
-    fc.assert(
+  test('notifications and initial messages', async () => {
+    await fc.assert(
       fc.property(anyNotification, (value) => {
         expect(decodeNotification(encodeNotification(value))).toEqual(value);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anyLong, fc.string({ minLength: 1 }), anyBytes, (sid, address, behind) => {
         const bytes = encodeInitialMessage({ sid, address });
         const stream = Uint8Array.from([...bytes, ...behind]);
@@ -174,20 +177,20 @@ describe('round trips', () => {
     );
   });
 
-  test('forwarded requests and touches', () => {
-    fc.assert(
+  test('forwarded requests and touches', async () => {
+    await fc.assert(
       fc.property(anyForwarded, (value) => {
         expect(quorum.decodeForwarded(quorum.encodeForwarded(value))).toEqual(value);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(anyLong, anyInt)), (touches) => {
         expect(quorum.decodeTouches(quorum.encodeTouches(touches))).toEqual(touches);
       }),
     );
   });
 
-  test('configuration texts', () => {
+  test('configuration texts', async () => {
     const port = fc.integer({ min: 1, max: 65535 });
     const host = fc.constantFrom('127.0.0.1', 'zk-1.example', '::1', 'fe80::1');
     const server = fc.record({
@@ -198,7 +201,7 @@ describe('round trips', () => {
       role: fc.constantFrom('participant' as const, 'observer' as const),
       client: fc.option(fc.tuple(host, port), { nil: undefined }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(server, { selector: ({ sid }) => sid, maxLength: 7 }),
         fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
@@ -221,7 +224,7 @@ describe('round trips', () => {
 });
 
 describe('tuned code equals plain code', () => {
-  test('a text is written as an encoder writes it', () => {
+  test('a text is written as an encoder writes it', async () => {
     const anyUnits = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 300 }),
       fc.string({ unit: 'binary-ascii', maxLength: 300 }),
@@ -230,7 +233,7 @@ describe('tuned code equals plain code', () => {
       // With surrogates that have no partner.
       fc.array(fc.nat({ max: 0xffff })).map((units) => String.fromCharCode(...units)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anyBytes, anyUnits, anyUnits, (before, text, next) => {
         const writer = new JuteWriter();
         writer.raw(before);
@@ -247,11 +250,11 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('a text is read as a decoder reads it, whichever texts came before', () => {
+  test('a text is read as a decoder reads it, whichever texts came before', async () => {
     // Few different bytes, so that texts come again, and others differ only in their length or in one place.
     const byte = fc.oneof({ weight: 30, arbitrary: fc.constant(0x61) }, fc.constantFrom(0, 0xc3));
     const texts = fc.array(fc.array(byte, { maxLength: 70, size: 'max' }), { size: 'large' });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (sequence) => {
         for (const text of sequence) {
           const bytes = Uint8Array.from([0, 0, 0, text.length, ...text, sequence.length]);
@@ -263,9 +266,9 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('a node of a snapshot is read as its record says, or not at all', () => {
+  test('a node of a snapshot is read as its record says, or not at all', async () => {
     const anyPrefix = fc.tuple(valueOf(NodeEntry), fc.nat(), anyDamage, fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(anyPrefix, ([node, cut, damaged, isDamaged]) => {
         const whole = Uint8Array.from([...encode(NodeEntry, node), ...new Uint8Array(8)]);
         const bytes = isDamaged ? damage(whole, damaged) : whole.subarray(0, cut % whole.length);
@@ -286,8 +289,8 @@ describe('tuned code equals plain code', () => {
     expect(readPlainNode(reader, 64)).toEqual(complete);
   });
 
-  test('the halves of a long are those that shifts give', () => {
-    fc.assert(
+  test('the halves of a long are those that shifts give', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (long) => {
         const { high, low } = halvesOf(long);
         expect([high, low]).toEqual([Number(long >> 32n), Number(BigInt.asIntN(32, long))]);
@@ -299,12 +302,12 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('Adler-32 is that of one byte after the other', () => {
+  test('Adler-32 is that of one byte after the other', async () => {
     const ranges = fc.record({
       bytes: fc.uint8Array({ maxLength: 8000, size: 'max' }),
       from: fc.nat(600),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(ranges, fc.nat(65520), fc.nat(65520), ({ bytes, from }, low, high) => {
         const start = Math.min(from, bytes.length);
         const plain = { low, high };
@@ -319,12 +322,12 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('CRC-32 of a text, and of a part of ASCII bytes, is that of the bytes', () => {
+  test('CRC-32 of a text, and of a part of ASCII bytes, is that of the bytes', async () => {
     const text = fc.oneof(
       fc.string({ maxLength: 30 }),
       fc.string({ unit: 'binary', maxLength: 3 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, text, fc.integer(), (before, first, second, previous) => {
         const encoder = new TextEncoder();
         const bytes = encoder.encode(first + second);
@@ -340,12 +343,12 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('CRC-32 is that of one byte after the other', () => {
+  test('CRC-32 is that of one byte after the other', async () => {
     const shortOrLong = fc.oneof(
       fc.uint8Array({ maxLength: 80, size: 'max' }),
       fc.uint8Array({ maxLength: 8000, size: 'max' }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shortOrLong, fc.nat(), (bytes, cut) => {
         const plain = bytes.reduce((crc, byte) => crc32(Uint8Array.of(byte), crc), 0);
         const at = cut % (bytes.length + 1);
@@ -356,9 +359,9 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('the parent of a path stands before its last slash, whichever paths came before', () => {
+  test('the parent of a path stands before its last slash, whichever paths came before', async () => {
     const anyPath = fc.string({ unit: fc.constantFrom('/', 'a', 'b'), maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyPath), (paths) => {
         const plain = paths.map((path) => /^(.*)\/[^/]*$/.exec(path)?.[1]);
         expect(paths.map(parentPath)).toEqual(plain);
@@ -367,7 +370,7 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('a path is valid if each of its components is', () => {
+  test('a path is valid if each of its components is', async () => {
     const anyPath = fc
       .array(
         fc.constantFrom('/', '/', '/', '.', '.', 'a', '\0', '\u{7f}', 'é', '\ud800', '\ufff0'),
@@ -388,7 +391,7 @@ describe('tuned code equals plain code', () => {
       !Array.from({ length: name.length }, (_, at) => name.charCodeAt(at)).some(isForbidden);
     const isPlainlyValid = (path: string): boolean =>
       path === '/' || path.slice(1).split('/').every(isName);
-    fc.assert(
+    await fc.assert(
       fc.property(anyPath, (path) => {
         expect(isValidPath(path)).toBe(isPlainlyValid(path));
       }),
@@ -398,8 +401,8 @@ describe('tuned code equals plain code', () => {
     expect(paths.filter((path) => isValidPath(path) !== isPlainlyValid(path))).toEqual([]);
   });
 
-  test('numbers are read as a DataView reads them', () => {
-    fc.assert(
+  test('numbers are read as a DataView reads them', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 13, maxLength: 13 }), (bytes) => {
         const reader = new JuteReader(bytes);
         const view = new DataView(bytes.buffer, bytes.byteOffset);
@@ -415,8 +418,8 @@ describe('tuned code equals plain code', () => {
 });
 
 describe('streams', () => {
-  test('frames come out as they went in, for chunks of any size', () => {
-    fc.assert(
+  test('frames come out as they went in, for chunks of any size', async () => {
+    await fc.assert(
       fc.property(fc.array(anyBytes, { maxLength: 8 }), fc.array(fc.nat()), (payloads, cuts) => {
         const stream = Uint8Array.from(
           payloads.flatMap((payload) => [...client.encodeFrame((writer) => writer.raw(payload))]),
@@ -436,8 +439,8 @@ describe('streams', () => {
     );
   });
 
-  test('packets come out as they went in, for chunks of any size', () => {
-    fc.assert(
+  test('packets come out as they went in, for chunks of any size', async () => {
+    await fc.assert(
       fc.property(fc.array(anyPacket, { maxLength: 6 }), fc.array(fc.nat()), (packets, cuts) => {
         const stream = Uint8Array.from(
           packets.flatMap((packet) => [...quorum.encodePacket(packet)]),
@@ -461,12 +464,12 @@ describe('streams', () => {
     );
   });
 
-  test('a byte queue is a string of bytes with a front and an end', () => {
+  test('a byte queue is a string of bytes with a front and an end', async () => {
     const step = fc.oneof(
       fc.record({ push: fc.uint8Array({ maxLength: 3000 }) }),
       fc.record({ consume: fc.nat({ max: 4000 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const queue = new ByteQueue();
         let model: number[] = [];
@@ -485,7 +488,7 @@ describe('streams', () => {
     );
   });
 
-  test('arbitrary bytes in chunks end in frames or one MalformedError, and stay bounded', () => {
+  test('arbitrary bytes in chunks end in frames or one MalformedError, and stay bounded', async () => {
     const chunk = fc.oneof(
       fc.uint8Array({ maxLength: 200 }),
       // Likely lengths, so that frames do come out.
@@ -493,7 +496,7 @@ describe('streams', () => {
     );
     let frameCount = 0;
     let malformedCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(chunk, { maxLength: 30 }), (chunks) => {
         const reader = new FrameReader(100);
         for (const bytes of chunks) {
@@ -518,8 +521,8 @@ describe('streams', () => {
     expect(malformedCount).toBeGreaterThan(0);
   });
 
-  test('arbitrary bytes on the learner port end in packets or one MalformedError', () => {
-    fc.assert(
+  test('arbitrary bytes on the learner port end in packets or one MalformedError', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 20 }), (chunks) => {
         const queue = new ByteQueue();
         survives(() => {
@@ -539,7 +542,7 @@ describe('streams', () => {
 });
 
 describe('hostile bytes', () => {
-  test.each(decoders)('arbitrary ones: %s', (_, decoder) => {
+  test.each(decoders)('arbitrary ones: %s', async (_, decoder) => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 120 }),
       // Small numbers make plausible lengths and counts.
@@ -547,7 +550,7 @@ describe('hostile bytes', () => {
         .array(fc.constantFrom(0, 0, 0, 1, 2, 4, 255), { maxLength: 120 })
         .map((all) => Uint8Array.from(all)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (input) => {
         survives(() => decoder(input));
       }),
@@ -555,8 +558,8 @@ describe('hostile bytes', () => {
     );
   });
 
-  test.each(records)('damaged valid ones: $name', ({ codec, values }) => {
-    fc.assert(
+  test.each(records)('damaged valid ones: $name', async ({ codec, values }) => {
+    await fc.assert(
       fc.property(values, anyDamage, (value, how) => {
         survives(() => decode(codec, damage(encode(codec, value), how)));
       }),
@@ -564,9 +567,9 @@ describe('hostile bytes', () => {
     );
   });
 
-  test('damaged transactions, packets and notifications', () => {
+  test('damaged transactions, packets and notifications', async () => {
     let malformedCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyTxn, anyPacket, anyNotification, anyDamage, (value, packet, note, how) => {
         const inputs = [
           [txn.decodeTxn, txn.encodeTxn(value)],

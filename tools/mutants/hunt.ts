@@ -20,12 +20,7 @@ import type { Site } from './sites.ts';
  * - `undecided`: a run of real servers neither passed nor failed.
  */
 export type Fate =
-  | 'found'
-  | 'unnoticed'
-  | 'same-traces'
-  | 'not-reached'
-  | 'passed-for-real'
-  | 'undecided';
+  'found' | 'unnoticed' | 'same-traces' | 'not-reached' | 'passed-for-real' | 'undecided';
 
 export interface Hunted {
   readonly fate: Fate;

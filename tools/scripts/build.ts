@@ -64,7 +64,7 @@ const forNode = {
   splitting: true,
   chunkNames: 'chunk-[hash]',
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   format: 'esm',
   // A relative pattern would also match the imports of `src/server/tools`.
   external: [...Object.keys(manifest.peerDependencies), 'esbuild', join(projectRoot, 'tools/*')],

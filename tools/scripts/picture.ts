@@ -79,7 +79,7 @@ function numbers(...values: readonly number[]): Buffer {
 
 /** The compressed picture of a WebP file, with its chunk's header. */
 function pictureOf(file: Buffer): Buffer {
-  for (let at = 12; at < file.length; ) {
+  for (let at = 12; at < file.length;) {
     const end = at + 8 + file.readUInt32LE(at + 4);
     const name = file.toString('latin1', at, at + 4);
     if (name === 'VP8 ' || name === 'VP8L') return chunk(name, file.subarray(at + 8, end));

@@ -76,7 +76,7 @@ const usualSchedule = (timeLimitMs: number): Schedule => ({
   stayMs: STAY_MS,
   lives(_, random) {
     const lives: Life[] = [];
-    for (let fromMs = random.int(0, STAY_MS); fromMs < timeLimitMs; ) {
+    for (let fromMs = random.int(0, STAY_MS); fromMs < timeLimitMs;) {
       const untilMs = fromMs + random.int(300, random.pick([2000, 2000, 12_000]));
       lives.push({ fromMs, untilMs, end: random.pick(['leave', 'die']) });
       fromMs = untilMs + random.int(0, STAY_MS);

@@ -1,5 +1,5 @@
 x-node: &node
-  image: ${NODE_IMAGE:-node:24-slim}
+  image: ${NODE_IMAGE:-node:26-slim}
   environment: [FIXED]
   volumes: ['./store.mjs:/store.mjs:ro', /data]
   expose: [8000]

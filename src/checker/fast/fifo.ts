@@ -128,7 +128,7 @@ class Fifo {
       chances[value] = (chances[value] as number) + 1;
       if (chances[value] === 2) ready.push(value);
     };
-    for (let size = 0; size < count; ) {
+    for (let size = 0; size < count;) {
       while (isDone[byInsertTo[next.firstIn] as number] === 1) next.firstIn++;
       while (isDone[byRemoveTo[next.firstOut] as number] === 1) next.firstOut++;
       const a = byInsertTo[next.firstIn] as number;

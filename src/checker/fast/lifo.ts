@@ -156,7 +156,7 @@ function smallest(values: readonly Interval[]): readonly Interval[] {
     size >= 1;
     size = size === 1 ? 0 : Math.ceil(size / 2)
   ) {
-    for (let from = 0; from < core.length; ) {
+    for (let from = 0; from < core.length;) {
       const attempt = [...core.slice(0, from), ...core.slice(from + size)];
       if (attempt.length > 0 && isCrossed(attempt)) core = attempt;
       else from += size;

@@ -80,7 +80,7 @@ export function textScript(words: ReadonlySet<unknown>): Script<string> {
     tokens: (text) => {
       const known = isPrefixFree && text.startsWith(last.text) ? last : none;
       const tokens = [...known.tokens];
-      for (let from = known.text.length; from < text.length; ) {
+      for (let from = known.text.length; from < text.length;) {
         const token = tokenAt(text, from);
         if (token === undefined || token === '') return whyNot(token);
         tokens.push(token);

@@ -195,7 +195,7 @@ class Zones {
   #chainTo(op: number): number[] {
     const chain: number[] = [];
     const seen = new Set<number>();
-    for (let at = op; at >= 0 && !seen.has(at); ) {
+    for (let at = op; at >= 0 && !seen.has(at);) {
       chain.push(at);
       seen.add(at);
       const from = this.#from[at] as number;

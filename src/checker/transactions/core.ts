@@ -43,7 +43,7 @@ export function coreOf(
   try {
     shrinkTo(core);
     for (let size = core.count >> 1; size > 0; size >>= 1) {
-      for (let end = core.count; end > 0; ) {
+      for (let end = core.count; end > 0;) {
         const begin = end - size;
         shrinkTo(
           restrict(

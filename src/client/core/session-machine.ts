@@ -69,13 +69,7 @@ export interface SessionListener {
 }
 
 type State =
-  | 'idle'
-  | 'waiting'
-  | 'dialing'
-  | 'handshaking'
-  | 'authenticating'
-  | 'connected'
-  | 'lost';
+  'idle' | 'waiting' | 'dialing' | 'handshaking' | 'authenticating' | 'connected' | 'lost';
 
 /** Requests stay queued while this many sent bytes are not yet drained. */
 export const HIGH_WATER_BYTES = 1024 * 1024;

@@ -11,12 +11,7 @@ import type { NodeProgram } from './node-program.ts';
 import type { DrivenWorld, ServerFiles } from './world.ts';
 
 export type Nodes =
-  | ProgramNodes
-  | ModuleNodes
-  | ImageNodes
-  | ComposeNodes
-  | CoreNodes
-  | ExternalNodes;
+  ProgramNodes | ModuleNodes | ImageNodes | ComposeNodes | CoreNodes | ExternalNodes;
 
 /** Whether the exit of a node is a violation. A node that crashes in a loop always is. */
 export type CrashPolicy = 'reported' | 'allowed';

@@ -187,13 +187,7 @@ export type GroupModes = Readonly<Record<string, Mode>>;
  * that its system has no leader.
  */
 export type Mode =
-  | 'leader'
-  | 'follower'
-  | 'observer'
-  | 'equal'
-  | 'standalone'
-  | 'not-serving'
-  | 'unreachable';
+  'leader' | 'follower' | 'observer' | 'equal' | 'standalone' | 'not-serving' | 'unreachable';
 
 /** The answer that a probe must give. */
 export type Expectation =
@@ -253,15 +247,7 @@ export type Expectation =
  * - `unknown`: anything may happen, as with lost packets or with a fault that has steps of its own.
  */
 export type Effect =
-  | 'cut'
-  | 'stop'
-  | 'pause'
-  | 'disk'
-  | 'members'
-  | 'delay'
-  | 'clock'
-  | 'client'
-  | 'unknown';
+  'cut' | 'stop' | 'pause' | 'disk' | 'members' | 'delay' | 'clock' | 'client' | 'unknown';
 
 interface Row {
   readonly effect: Effect;

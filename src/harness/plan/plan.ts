@@ -63,8 +63,7 @@ const picks = [
  * makes that one lead.
  */
 export type FaultTarget =
-  | { readonly nodes: readonly number[] }
-  | { readonly pick: (typeof picks)[number] };
+  { readonly nodes: readonly number[] } | { readonly pick: (typeof picks)[number] };
 
 export interface PlanFault {
   readonly id: string;

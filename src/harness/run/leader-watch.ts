@@ -99,7 +99,7 @@ export class LeaderWatch {
     let sinceNs = Infinity;
     let firstAskedNs = world.nowNs();
     let isRepeated = false;
-    for (let answers = 1; ; ) {
+    for (let answers = 1; ;) {
       const response = yield* this.#ask(answers % 2 === 0 ? pair[0] : pair[1]);
       // A fault may break the connection of a question. That says nothing about the role.
       if (response.mode === 'unreachable' && world.nowNs() - firstAskedNs < POLL_MS * 1e6) {

@@ -52,7 +52,7 @@ export function* narrow(smallest: Smallest): Candidates {
   for (const batch of [first, tryEach(others), first.slice(1)])
     if (batch.length > 0 && (yield batch)) break;
   if (smallest.plan === plan) return;
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     const lists = fewer(smallest);
     isSmaller = lists.length > 0 && (yield tryEach(lists));
   }

@@ -135,7 +135,7 @@ function* leaveOutSteps(smallest: Smallest, lockstep: Lockstep): Candidates {
     return behaviour;
   };
   const search = lockstep.shorten(cut());
-  for (let next = search.next(); next.done !== true; ) {
+  for (let next = search.next(); next.done !== true;) {
     const fails = yield [{ ...smallest.plan, behaviour: next.value }];
     next = search.next(fails ? cut().steps.length : undefined);
   }

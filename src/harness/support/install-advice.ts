@@ -9,6 +9,7 @@ const MANAGERS = {
 } as const;
 
 export type PackageManager = keyof typeof MANAGERS;
+type PackageNames = Partial<Record<PackageManager, string>>;
 
 /** The names of the packages. A manager that is missing in a row does not have the program, or not in a form that Umpire finds. */
 const PACKAGES = {
@@ -26,9 +27,8 @@ const PACKAGES = {
   iptables: { apt: 'iptables', dnf: 'iptables-nft' },
   iproute2: { apt: 'iproute2', dnf: 'iproute iproute-tc' },
   'util-linux and iproute2': { apt: 'util-linux iproute2', dnf: 'util-linux iproute iproute-tc' },
-  'Apache ZooKeeper': { apt: 'zookeeper' },
   Chromium: { apt: 'chromium', dnf: 'chromium' },
-} satisfies Record<string, Partial<Record<PackageManager, string>>>;
+} satisfies Record<string, PackageNames>;
 
 function hostManager(): PackageManager | undefined {
   if (process.platform === 'darwin') return 'brew';
@@ -38,11 +38,15 @@ function hostManager(): PackageManager | undefined {
 }
 
 /** A command such as `brew install redis`, or the words "install Redis" if no command is known. */
-export function installAdvice(
-  program: keyof typeof PACKAGES,
+export function packageAdvice(
+  program: string,
+  names: PackageNames,
   manager: PackageManager | undefined = hostManager(),
 ): string {
-  const names: Partial<Record<PackageManager, string>> = PACKAGES[program];
   const name = manager && names[manager];
   return manager && name ? `${MANAGERS[manager]} ${name}` : `install ${program}`;
+}
+
+export function installAdvice(program: keyof typeof PACKAGES, manager?: PackageManager): string {
+  return packageAdvice(program, PACKAGES[program], manager);
 }

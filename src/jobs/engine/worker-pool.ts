@@ -144,7 +144,7 @@ export class WorkerPool<F extends Functions> {
     });
     this.#workers.add(worker);
     worker.on('message', (reply: Reply) => this.#take(worker, reply));
-    worker.on('error', (error) => this.#dismiss(worker, error));
+    worker.on('error', (error: Error) => this.#dismiss(worker, error));
     worker.on('exit', (code) => this.#dismiss(worker, new Error(`a worker ended with ${code}`)));
     return worker;
   }

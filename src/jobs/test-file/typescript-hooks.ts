@@ -1,15 +1,10 @@
 /**
- * Hooks for Node's two module loaders. With them a file of the user may be TypeScript on every supported Node.js, and `umpire/…`
- * means this very copy of the package. Before version 26, Node runs the hooks of `import` in a thread of their own.
+ * Hooks for Node's two module loaders. With them a file of the user may use all of TypeScript, and `umpire/…` means this very
+ * copy of the package.
  */
 import { channel } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
-import Module, {
-  type InitializeHook,
-  isBuiltin,
-  type LoadHook,
-  type ResolveHook,
-} from 'node:module';
+import Module, { isBuiltin, type LoadHookSync, type ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { withOriginalPlaces } from '../../build/source-maps.ts';
 import {
@@ -30,15 +25,16 @@ export interface HookData {
 
 let known: HookData = { url: '', exports: {}, own: [] };
 
-export const initialize: InitializeHook<HookData> = (data) => {
-  known = data;
-};
-
 function isForeign(url: string): boolean {
   return url.startsWith('file:') && !known.own.some((folder) => url.startsWith(folder));
 }
 
-export const resolve: ResolveHook = (specifier, context, next) => {
+/** `install` handles each `require` itself. */
+const isRequire = ({ conditions }: { conditions: Iterable<string> }): boolean =>
+  [...conditions].includes('require');
+
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  if (isRequire(context)) return next(specifier, context);
   const url = known.exports[specifier];
   if (url !== undefined) return { url, format: 'module', shortCircuit: true };
   const { parentURL = '' } = context;
@@ -50,20 +46,17 @@ export const resolve: ResolveHook = (specifier, context, next) => {
   const first =
     source('before') ??
     (/^\.\.?\//.test(specifier) ? new URL(specifier, parentURL).href : specifier);
-  const retry = (error: unknown): ReturnType<ResolveHook> => {
+  try {
+    return next(known.exports[first] ?? first, context);
+  } catch (error) {
     const second = source('after');
     if (second === undefined) throw error;
     return next(second, context);
-  };
-  try {
-    const found = next(known.exports[first] ?? first, context);
-    return found instanceof Promise ? found.catch(retry) : found;
-  } catch (error) {
-    return retry(error);
   }
 };
 
-export const load: LoadHook = (url, context, next) => {
+const load: LoadHookSync = (url, context, next) => {
+  if (isRequire(context)) return next(url, context);
   const file = isForeign(url) ? fileURLToPath(url) : '';
   const asModule = (source: string) => ({ format: 'module', source, shortCircuit: true }) as const;
   if (file.endsWith('.json') && context.importAttributes.type === undefined) {
@@ -103,7 +96,7 @@ interface Required {
   _compile(code: string, file: string, format: string): void;
 }
 
-/** Node.js 20 has no documented hooks for `require`. */
+/** The documented hooks cannot replace the `exports` of a module before it runs. */
 const commonJs = Module as unknown as {
   _resolveFilename(specifier: string, parent?: Required, ...rest: unknown[]): string;
   readonly _extensions: Record<string, (module: Required, file: string) => void>;
@@ -118,27 +111,10 @@ const announcing: ProxyHandler<object> = {
   },
 };
 
-/** Node.js 26 warns of the hooks that run in a thread. The other kind also gets each `require`, which `install` handles itself. */
-function registerForImports(data: HookData): void {
-  if (Number.parseInt(process.versions.node, 10) < 26) {
-    Module.register(data.url, { data });
-    return;
-  }
-  const isRequire = ({ conditions }: { conditions: Iterable<string> }): boolean =>
-    [...conditions].includes('require');
-  const hooks: { resolve: ResolveHook; load: LoadHook } = {
-    resolve: (specifier, context, next) =>
-      isRequire(context) ? next(specifier, context) : resolve(specifier, context, next),
-    load: (url, context, next) =>
-      isRequire(context) ? next(url, context) : load(url, context, next),
-  };
-  Reflect.get(Module, 'registerHooks')(hooks);
-}
-
 /** Adds the hooks to this thread. Its stacks then show the places of the sources. */
 export function install(data: HookData): void {
   known = data;
-  registerForImports(data);
+  Module.registerHooks({ resolve, load });
   const isOfUser = (file: string): boolean => isForeign(pathToFileURL(file).href);
   const { _resolveFilename: resolveFilename, _extensions: extensions } = commonJs;
   commonJs._resolveFilename = (specifier, parent, ...rest) => {

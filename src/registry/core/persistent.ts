@@ -33,8 +33,7 @@ const LIMIT_TIMER = 'zookeeper-limit/';
 const REQUEST_MS = 2000;
 
 export type Outcome<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
 
 export class PersistentInstances {
   readonly #hosts: readonly Host[];

@@ -10,10 +10,7 @@ import { SETTINGS } from './service.ts';
 
 /** The `pool_mode` of PgBouncer, or settings of `pgbouncer.ini`, such as `{ pool_mode: 'transaction', default_pool_size: 5 }`. */
 export type PoolerOption =
-  | 'session'
-  | 'transaction'
-  | 'statement'
-  | Readonly<Record<string, string | number>>;
+  'session' | 'transaction' | 'statement' | Readonly<Record<string, string | number>>;
 
 const MODES: readonly unknown[] = ['session', 'transaction', 'statement'];
 

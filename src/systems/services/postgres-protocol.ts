@@ -82,7 +82,7 @@ function valuesIn(
   types: readonly number[] = [],
 ): string[] {
   const values: string[] = [];
-  for (let at = from + 2; values.length < countIn(body, from) && at + 4 <= body.length; ) {
+  for (let at = from + 2; values.length < countIn(body, from) && at + 4 <= body.length;) {
     const sizeBytes = body.readInt32BE(at);
     const bytes = body.subarray(at + 4, at + 4 + Math.max(0, sizeBytes));
     const text = isBinary(values.length, bytes)

@@ -34,7 +34,7 @@ async function attempt(
   { text, rows }: SqlStatement,
 ): Promise<Buffer | undefined> {
   const isGuarded = session.isInTransaction && MAY_BE_EXCUSED.test(text);
-  for (const made = new Set<string>(); ; ) {
+  for (const made = new Set<string>(); ;) {
     if (isGuarded) await session.query('SAVEPOINT umpire');
     const error = await session.query(text, rows);
     if (isGuarded) await session.query(`${error ? 'ROLLBACK TO umpire; ' : ''}RELEASE umpire`);

@@ -25,7 +25,7 @@ const TOKEN = new RegExp(
 function endOfComment(sql: string, start: number): number {
   const mark = /\/\*|\*\//g;
   mark.lastIndex = start + 2;
-  for (let depth = 1; depth > 0; ) {
+  for (let depth = 1; depth > 0;) {
     const [found] = mark.exec(sql) ?? [];
     if (found === undefined)
       throw new Error(`at line ${linesIn(sql.slice(0, start)) + 1}: a comment has no end`);

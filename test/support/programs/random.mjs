@@ -38,8 +38,6 @@ const programs = {
     for (let step = 0; step < 7; step++) {
       const { socket, number, seen } = pick(ends);
       const name = pick(['write', 'write', 'write', 'write', 'pause', 'resume', 'resume', 'end', 'destroy', 'resetAndDestroy']);
-      // If bytes and a reset wait together, Node.js 20 reports an end after the bytes. The simulation follows Node.js 24.
-      if (name === 'resume' && client.destroyed && socket.bytesRead === 0 && process.version < 'v24') continue;
       if (name !== 'write') socket[name]();
       else for (const text of pick([['a'], ['b', 'c']])) socket.write(text, (error) => seen.push(`wrote ${error?.code}`));
       await settle();

@@ -63,7 +63,7 @@ function comparable(value: unknown): unknown {
 /** Every node with its data and stat, by path. */
 export async function treeOf(port: number): Promise<Map<string, Answer>> {
   const tree = new Map<string, Answer>();
-  for (let paths = ['/']; paths.length > 0; ) {
+  for (let paths = ['/']; paths.length > 0;) {
     const requests = paths.flatMap((path): ZkRequest[] => [
       { op: 'getData', path },
       { op: 'getChildren', path },

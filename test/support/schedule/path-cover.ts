@@ -35,7 +35,7 @@ export function pathCover(
   const schedules: (readonly ModelStep[])[] = [];
   while (missing.size > 0) {
     const walked: Edge[] = [];
-    for (let at = 0; walked.length < options.maxSteps; ) {
+    for (let at = 0; walked.length < options.maxSteps;) {
       const path = pathToMissing(graph, at, missing, (edges) => prng.shuffle(edges));
       if (path === undefined) break;
       walked.push(...path);

@@ -1,5 +1,5 @@
 /** Runs before each test file. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, TestRunner, vi } from 'vitest';
 import { startTimes } from './times.ts';
 

@@ -24,9 +24,9 @@ export function resolve(specifier, context, next) {
   return url === undefined ? next(specifier, context) : { url: url.href, shortCircuit: true };
 }
 
-export async function load(url, context, next) {
+export function load(url, context, next) {
   if (!/^file:.*\.ts(\?|$)/.test(url)) return next(url, context);
-  return { format: 'module', source: await compile(fileURLToPath(url)), shortCircuit: true };
+  return { format: 'module', source: compile(fileURLToPath(url)), shortCircuit: true };
 }
 
 const cache = fileURLToPath(new URL('node_modules/.cache/umpire-tests/', root));
@@ -37,13 +37,13 @@ const translator = hash(
 );
 
 /** Each process loads the same sources. So the cache has one file for each path, which ends with a hash of its source. */
-async function compile(filePath) {
+function compile(filePath) {
   const text = readFileSync(filePath, 'utf8');
-  if (!filePath.startsWith(fileURLToPath(root))) return await translate(filePath, text);
+  if (!filePath.startsWith(fileURLToPath(root))) return translate(filePath, text);
   const [file, key] = [cache + hash(filePath), hash(translator + text)];
   const kept = existsSync(file) ? readFileSync(file, 'utf8') : '';
   if (kept.endsWith(key)) return kept.slice(0, -key.length);
-  const code = await translate(filePath, text);
+  const code = translate(filePath, text);
   const draft = `${file}.${randomUUID()}`;
   try {
     mkdirSync(cache, { recursive: true });
@@ -55,12 +55,7 @@ async function compile(filePath) {
   return code;
 }
 
-async function translate(filePath, text) {
-  // Node.js 20 has no `using`, and sucrase does not translate it.
-  if (/^\s*(await )?using \w+ =/m.test(text)) {
-    const options = { loader: 'ts', target: 'node20', sourcemap: 'inline', sourcefile: filePath };
-    return (await require('esbuild').transform(text, options)).code;
-  }
+function translate(filePath, text) {
   return require('sucrase').transform(text, {
     transforms: ['typescript'],
     disableESTransforms: true,

@@ -1,4 +1,5 @@
 /** `node --import` this file, and Node.js runs the project's TypeScript. */
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
+import { load, resolve } from './loader-hooks.mjs';
 
-register('./loader-hooks.mjs', import.meta.url);
+registerHooks({ resolve, load });

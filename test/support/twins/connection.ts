@@ -35,7 +35,7 @@ export class Connection {
     this.sessionId = session.sessionId;
     this.#password = session.password;
     this.lastSeen = lastSeen;
-    socket.on('data', (chunk) => this.#take(chunk));
+    socket.on('data', (chunk: Buffer) => this.#take(chunk));
     socket.on('close', () => {
       this.#isClosed = true;
       this.#wake();

@@ -162,7 +162,7 @@ export function drawTurns(seed: string, count: number): Turn[] {
   const prng = prngStream(seed, 'twins');
   const draw = new Drawing(prng);
   const turns: Turn[] = [];
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const session = prng.int(0, SESSIONS - 1);
     let requests: TwinRequest[] = [];
     for (let size = Math.min(left, prng.int(1, 80)); size > 0; size--) {

@@ -245,7 +245,7 @@ export class Twins {
   /** Compares data, stat and ACL of all nodes, and deletes them at both servers. Returns their number, or a difference. */
   async compareTrees(): Promise<number | Found> {
     const paths: string[] = [];
-    for (let level = ['/']; level.length > 0; ) {
+    for (let level = ['/']; level.length > 0;) {
       paths.push(...level);
       const requests = level.flatMap((path): TwinRequest[] => [
         { op: 'getData', body: { path, watch: false } },
@@ -299,7 +299,7 @@ async function deleteAll(connection: Connection): Promise<void> {
     return repliesOf(await connection.ask(frames), paths.length);
   };
   const paths: string[] = [];
-  for (let level = ['/']; level.length > 0; ) {
+  for (let level = ['/']; level.length > 0;) {
     const replies = await ask('getChildren', level);
     level = level.flatMap((path, index) => childrenOf(path, replies[index] as Reply));
     paths.push(...level);

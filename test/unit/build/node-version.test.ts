@@ -10,10 +10,10 @@ test('the oldest Node.js that works is the one of package.json', () => {
 });
 
 test.each([
-  ['18.20.8', false],
-  ['20.18.3', false],
-  ['20.19.0', true],
-  ['24.0.0', true],
+  ['20.19.0', false],
+  ['25.9.0', false],
+  ['26.0.0', true],
+  ['100.0.0', true],
 ])('Node.js %s: %s', (version, isRecent) => {
   expect(isNodeRecent(version)).toBe(isRecent);
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { exactText } from '../../../src/base/exact-text.ts';
 import { readItf } from '../../../src/drive/itf.ts';
@@ -126,8 +126,8 @@ const read = (itf) => readItf(fileOf(holding(JSON.stringify(itf))))[0].start.x;
 /** The keys and atoms in the text of a value, in any order. */
 const atomsOf = (text) => text.match(/[\w]+/g)?.sort() ?? [];
 
-test('a value that is written as ITF is read back whole', () => {
-  fc.assert(
+test('a value that is written as ITF is read back whole', async () => {
+  await fc.assert(
     fc.property(anyValue, ({ itf, held, name }) => {
       expect(differences(read(itf), plainData(held, 'x'))).toEqual([]);
       expect(atomsOf(exactText(read(itf)))).toEqual(atomsOf(name));

@@ -37,7 +37,7 @@ test('the strip has all runs, and shows the only violation among them', () => {
 test('every run is on one of the pages, the newest first', () => {
   const some = all.slice(-450);
   const seen: string[] = [];
-  for (let address: string | undefined = '/'; address !== undefined; ) {
+  for (let address: string | undefined = '/'; address !== undefined;) {
     const page = open(address, some);
     seen.push(...rows(page));
     address = /rel="next" href="([^"]*)"/.exec(page)?.[1];

@@ -1,5 +1,5 @@
 /** A peer that breaks the protocol loses its connection. It reaches no assertion. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OpCode } from '../../../src/wire/client.ts';
 import { encode, int } from '../../../src/wire/jute.ts';
@@ -62,7 +62,7 @@ test.each<[string, readonly Sent[]]>([
 
 const zxids = fc.constantFrom(ZXID_ZERO, EPOCH, ONE, TWO, zxidOf(2, 1), zxidOf(-1, -1));
 
-test('a follower survives any packets in the middle of a correct exchange', () => {
+test('a follower survives any packets in the middle of a correct exchange', async () => {
   const correct: readonly Sent[] = [
     begun,
     ...first,
@@ -71,14 +71,14 @@ test('a follower survives any packets in the middle of a correct exchange', () =
     [commit, TWO],
   ];
   const packet = fc.tuple(fc.constantFrom(...Object.values(PacketType)), zxids);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(correct.length), fc.array(packet, { maxLength: 2 }), (at, wrong) => {
       expect(() => follow(correct.toSpliced(at, 0, ...wrong))).not.toThrow();
     }),
   );
 });
 
-test('a leader survives the packets of its learners in any order', () => {
+test('a leader survives the packets of its learners in any order', async () => {
   const create = { sessionId: 7n, cxid: 0, type: OpCode.createSession, body: encode(int, 4000) };
   const bodies = new Map<number, Uint8Array>([
     [PacketType.ackEpoch, encode(int, 0)],
@@ -90,7 +90,7 @@ test('a leader survives the packets of its learners in any order', () => {
     fc.constantFrom(ack, PacketType.ping, ...bodies.keys()),
     zxids,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2), fc.array(packet, { maxLength: 30, size: 'max' }), (steps, packets) => {
       const rig = new LeaderRig();
       const learners = [1, 2, 4].map((sid) => rig.connect(sid, 0));

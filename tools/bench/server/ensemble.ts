@@ -71,7 +71,7 @@ export class Ensemble {
 
   /** Runs until nothing is left to do without a timer. */
   settle(): void {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       isBusy = false;
       this.#now++;
       for (const node of this.#nodes) {

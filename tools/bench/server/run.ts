@@ -105,7 +105,7 @@ class Load {
 
   /** All clients send at once, then all of them wait. */
   #send(frames: readonly Uint8Array[]): void {
-    for (let at = 0; at < frames.length; ) {
+    for (let at = 0; at < frames.length;) {
       for (const { server, id } of this.#clients) {
         const bytes = Buffer.concat(frames.slice(at, at + OUTSTANDING));
         at += OUTSTANDING;

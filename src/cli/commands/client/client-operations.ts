@@ -447,7 +447,7 @@ async function descend(context: OperationContext, root: string): Promise<Subtree
   const { client, signal, answered } = context;
   const levels = [[root]];
   const unreadable: string[] = [];
-  for (let level = levels[0]; level !== undefined && level.length > 0; ) {
+  for (let level = levels[0]; level !== undefined && level.length > 0;) {
     const next: string[][] = [];
     await forEach(level, AT_ONCE, async (path, at) => {
       const read = () => client.getChildren(path, { signal });

@@ -21,8 +21,7 @@ export interface EnginePlace {
 
 /** How to reach an engine, in the words of `node:http` and of dockerode. */
 export type EngineAddress =
-  | { readonly socketPath: string }
-  | { readonly host: string; readonly port: number };
+  { readonly socketPath: string } | { readonly host: string; readonly port: number };
 
 const DEFAULT_PORT = 2375;
 

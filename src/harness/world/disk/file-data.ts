@@ -39,7 +39,7 @@ export class FileData {
   /** Returns a copy, which is shorter at the end of the file. */
   read(offset: number, sizeBytes: number): Uint8Array {
     const bytes = new Uint8Array(Math.max(0, Math.min(sizeBytes, this.#sizeBytes - offset)));
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const within = (offset + done) % PAGE_BYTES;
       const count = Math.min(PAGE_BYTES - within, bytes.length - done);
       const page = this.#pages.get(pageAt(offset + done));
@@ -179,7 +179,7 @@ export class FileData {
   }
 
   #put(offset: number, bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const within = (offset + done) % PAGE_BYTES;
       const part = bytes.subarray(done, done + PAGE_BYTES - within);
       this.#writablePage(pageAt(offset + done)).set(part, within);

@@ -78,7 +78,7 @@ export class FileSystem {
     const namesOf = (text: string): string[] => text.split('/').filter((name) => name !== '');
     const names = namesOf(path);
     let directory = this.root;
-    for (let depth = 0; depth <= MAX_SYMLINK_DEPTH; ) {
+    for (let depth = 0; depth <= MAX_SYMLINK_DEPTH;) {
       const place = { directory, name: names.shift() ?? '.' };
       const inode = this.find(place);
       if (inode?.kind === 'symlink' && (follows || names.length > 0)) {

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { compileFunction, runInThisContext } from 'node:vm';
-import { initSync, parse } from 'es-module-lexer';
+import { parse } from 'es-module-lexer';
 import { untranslated } from '../../../build/typescript-project.ts';
 import { isTypeScriptFile, translate } from '../../../build/typescript-sources.ts';
 import { isInspected } from '../../support/inspector.ts';
@@ -113,23 +113,17 @@ export function commonJs(file: string, code: string): Code {
 /** Replaces `import()` and `import.meta` with names of the same length. */
 export function withOwnImport(file: string, source: string): string {
   if (!/\bimport\s*[(./]/.test(source)) return source;
-  initSync();
   let code = source;
-  for (const { d: kind, ss: start, e: end } of parse(source, file)[0]) {
-    // The lexer gives -1 for a static import, and -2 for `import.meta`.
-    if (kind === -1) continue;
-    const name = kind === -2 ? '$mport_meta'.padEnd(end - start) : '$mport';
+  for (const { type, importStart: start, end } of parse(source, file)[0]) {
+    if (type !== 'dynamic' && type !== 'import-meta') continue;
+    const name = type === 'import-meta' ? '$mport_meta'.padEnd(end - start) : '$mport';
     code = code.slice(0, start) + name + code.slice(start + name.length);
   }
   return code;
 }
 
 function esModule(file: string, source: string): Code {
-  // Node.js 20 also has the earlier keyword of import attributes.
-  const { shape, head, body } = new EsModule(
-    source.replace(/(?<=\.json['"] *)assert(?= *\{)/g, 'with'),
-    isInspected(),
-  );
+  const { shape, head, body } = new EsModule(source, isInspected());
   return { shape, instantiate: wrap(file, head, body) };
 }
 

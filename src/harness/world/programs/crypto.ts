@@ -39,7 +39,7 @@ export const randomBytes = withOptionalCallback((size: number) => fill(Buffer.al
 
 export const webcrypto = (): object => ({
   getRandomValues: (view: ArrayBufferView) =>
-    fill(outside(() => real.getRandomValues(view as Uint8Array))),
+    fill(outside(() => real.getRandomValues(view as Uint8Array<ArrayBuffer>))),
   randomUUID,
   subtle: subtle(),
   CryptoKey: Reflect.get(globalThis, 'CryptoKey'),

@@ -33,7 +33,7 @@ function* readWhole(path: string, flag: string | number): Steps<Buffer> {
 function* writeWhole(path: string, flag: string, mode: number, data: ArrayBufferView): Steps<void> {
   const fd = real.openSync(path, flag, mode);
   try {
-    for (let rest = bytesOf(data); rest.length > 0; ) {
+    for (let rest = bytesOf(data); rest.length > 0;) {
       yield;
       rest = rest.subarray(writeBytes(fd, rest.subarray(0, PIECE_BYTES)));
     }

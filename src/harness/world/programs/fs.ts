@@ -3,7 +3,7 @@
 import real from 'node:fs';
 import { join } from 'node:path';
 import { promisify, types } from 'node:util';
-import { binding, type NativeRequest, reportRead } from './bindings.ts';
+import { binding, type NativeRequest } from './bindings.ts';
 import { close, constants, keepingSync, open, readBytes } from './descriptors.ts';
 import { track } from './extensions.ts';
 import { fileCalls, readdir, type Steps } from './file-calls.ts';
@@ -13,7 +13,6 @@ import { guest, outside, refuse } from './guest.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 import { callSite, onBehalfOf } from './place.ts';
 import { methodsOf, refusal } from './refusals.ts';
-import { errnoOf } from './system-error.ts';
 import { withCallback } from './timers.ts';
 
 const FLUSH_US = [500, 8000] as const;
@@ -122,28 +121,15 @@ function redirect(reading: Reading): void {
   };
 }
 
-/** The native object below a `FileHandle`. In Node.js 20, `readableWebStream` reads from it like from a socket. */
+/** The native object below a `FileHandle`. */
 function openFileHandle(path: Path, flags: number, mode: number): object {
   const fd = open(path, flags, mode);
-  let isOpen = true;
-  const handle = {
+  return {
     fd,
-    onread: undefined,
     getAsyncId: (): number => 0,
     close: (): Promise<unknown> => promisedInPool('close', close, [fd]),
     closeSync: (): void => close(fd),
-    readStart: (): void =>
-      inPool('read', readBytes, [fd, 64 * 1024], (_, bytes?: Uint8Array) => {
-        if (isOpen) reportRead(handle, bytes?.length || errnoOf('EOF'), bytes);
-        isOpen &&= Boolean(bytes?.length);
-      }),
-    readStop(): void {},
-    shutdown(): number {
-      isOpen = false;
-      return 1;
-    },
   };
-  return handle;
 }
 
 export function patchFiles(patches: Patches): void {

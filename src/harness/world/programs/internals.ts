@@ -133,7 +133,7 @@ export function checkInternals(): void {
     throw new HarnessError(
       'not-simulated',
       `Node.js ${process.version} cannot simulate programs.`,
-      'Use Node.js 20, 22, 24 or 26, a newer Umpire, or --world process.',
+      'Use Node.js 26, a newer Umpire, or --world process.',
       why,
     );
   }

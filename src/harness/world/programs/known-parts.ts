@@ -1,5 +1,5 @@
 /**
- * The parts of Node.js 20 to 26 that the simulation has been checked against. A later version may reach the real machine through
+ * The parts of Node.js 26 that the simulation has been checked against. A later version may reach the real machine through
  * any other part, so that part is refused.
  */
 import { runInNewContext } from 'node:vm';

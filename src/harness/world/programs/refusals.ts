@@ -17,10 +17,10 @@ function membersOf(object: object | null): string[] {
   return [...own, ...membersOf(Object.getPrototypeOf(object))];
 }
 
-/** The names of the methods that a native prototype itself has. On Node.js 20, a use of its `onread` would abort the process. */
+/** The names of the methods that a native prototype itself has. */
 export const methodsOf = (prototype: object): string[] =>
   Object.getOwnPropertyNames(prototype)
-    .filter((name) => name !== 'constructor' && name !== 'onread')
+    .filter((name) => name !== 'constructor')
     .filter(
       (name) => typeof Object.getOwnPropertyDescriptor(prototype, name)?.value === 'function',
     );

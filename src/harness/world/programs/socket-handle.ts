@@ -237,7 +237,7 @@ export class SocketHandle {
       sizeBytes = network.splitAt(remote, machine, sizeBytes);
     sizeBytes = Math.min(sizeBytes, this.#userBuffer?.length ?? READ_BYTES);
     const bytes = new Uint8Array(movedBytes(odd, sizeBytes));
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       const next = unread.shift() as Uint8Array;
       const room = bytes.length - offset;
       bytes.set(next.subarray(0, room), offset);
@@ -270,7 +270,7 @@ export class SocketHandle {
     return errnoOf(this.#ending === 'EOF' ? 'EPIPE' : (this.#ending ?? 'EBADF'));
   }
 
-  /** Node.js 26 passes no request, and expects one as the result if the write ends later. */
+  /** Node.js may pass no request, and then expects one as the result if the write ends later. */
   writeBuffer(given: NativeRequest | null, bytes: Uint8Array): Written {
     const wire = this.#wire;
     reportWrite(0, false);

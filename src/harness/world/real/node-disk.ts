@@ -15,9 +15,7 @@ import type { Done } from './real-server.ts';
 
 export type LifeInjection = Extract<Injection, { action: 'kill' | 'start' }>;
 export type MachineInjection =
-  | LifeInjection
-  | DiskInjection
-  | Extract<Injection, { action: 'power-loss' | 'slow-disk' }>;
+  LifeInjection | DiskInjection | Extract<Injection, { action: 'power-loss' | 'slow-disk' }>;
 
 export interface DiskUser {
   readonly node: number;

@@ -63,7 +63,6 @@ export function writeTexts(directory: string, { files = {} }: NodeProgram): void
 /** A path counts from the node's working directory. */
 function isInstalled(program: string, directory: string): boolean {
   if (program.includes('/')) return existsSync(resolve(directory, program));
-  // The package `which` is not used, because its current version needs Node.js 22.
   const folders = (process.env.PATH ?? '').split(delimiter);
   return folders.some((folder) => existsSync(join(folder, program)));
 }

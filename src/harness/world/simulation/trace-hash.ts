@@ -94,7 +94,7 @@ export class TraceHash {
     let a = this.#a;
     let b = this.#b;
     const inWords = length & ~3;
-    for (let index = 0; index < length; ) {
+    for (let index = 0; index < length;) {
       let word = value[index] as number;
       if (index < inWords) {
         word |=

@@ -79,12 +79,12 @@ export class Stepper {
       bytes: Buffer.concat(orders.map(encoded)),
     });
     try {
-      for (let sent = 0; sent < request.length; ) sent += writeSync(this.#fd, request, sent);
+      for (let sent = 0; sent < request.length;) sent += writeSync(this.#fd, request, sent);
     } catch {
       // The scheduler has ended. It may have said why.
     }
     const records: StepRecord[] = [];
-    for (let [at, filled] = [0, 0]; ; ) {
+    for (let [at, filled] = [0, 0]; ;) {
       const buffer = this.#buffer;
       const end = at + (filled < at + HEAD_BYTES ? HEAD_BYTES : sizeAt(buffer, at));
       if (filled < end) {

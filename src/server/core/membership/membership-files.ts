@@ -29,8 +29,7 @@ export interface SavedMembers {
 }
 
 type Reading =
-  | ({ readonly ok: true } & SavedMembers)
-  | { readonly ok: false; readonly reason: string };
+  ({ readonly ok: true } & SavedMembers) | { readonly ok: false; readonly reason: string };
 
 /** Upstream's ExitCode. */
 const EXIT_INVALID_INVOCATION = 2;

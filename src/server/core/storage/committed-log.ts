@@ -9,7 +9,6 @@
 
 import { assert } from '../../../base/assert.ts';
 import { type Halves, halvesOf } from '../../../base/long.ts';
-import { setBytes } from '../../../base/slab.ts';
 import { type Zxid, zxidOf } from '../../../wire/zxid.ts';
 import { defaultThresholds } from '../context/thresholds.ts';
 
@@ -113,7 +112,7 @@ class Block {
       larger.set(this.#bytes.subarray(0, this.#sizeBytes));
       this.#bytes = larger;
     }
-    setBytes(this.#bytes, bytes, this.#sizeBytes);
+    this.#bytes.set(bytes, this.#sizeBytes);
     this.#sizeBytes = end;
     this.#ends[this.count] = end;
     this.#epochs[this.count] = high;

@@ -68,8 +68,7 @@ export interface StoredEpochs {
 }
 
 export type EpochReading =
-  | ({ readonly ok: true } & StoredEpochs)
-  | { readonly ok: false; readonly reason: string };
+  ({ readonly ok: true } & StoredEpochs) | { readonly ok: false; readonly reason: string };
 
 export function* readEpochs(directory: string): Sequence<EpochReading> {
   const accepted = yield* readEpoch(directory, 'acceptedEpoch');

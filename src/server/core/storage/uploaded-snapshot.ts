@@ -44,7 +44,7 @@ function* readUploadedSnapshot(
   let push: ((bytes: Uint8Array) => unknown) | undefined;
   let checksum = ADLER32_EMPTY;
   try {
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       // One event must not unpack too much.
       const bytes = yield* readAt(path, offset, READ_SIZE_BYTES / 8);
       if (bytes.length === 0) break;

@@ -11,7 +11,6 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { setBytes } from '../../../base/slab.ts';
 import { defaultThresholds } from '../context/thresholds.ts';
 
 /** A tree with little data begins with less. */
@@ -96,7 +95,7 @@ export class ValueStore {
     const at = (place & PLACE_IN_CHUNK) << STEP_BITS;
     if (view === undefined || entryBytes(length) !== entryBytes(value.length)) return false;
     view.setInt32(at + 4, value.length);
-    setBytes(bytes, value, at + HEADER_BYTES);
+    bytes.set(value, at + HEADER_BYTES);
     return true;
   }
 
@@ -105,7 +104,7 @@ export class ValueStore {
     const view = chunk.view as DataView;
     view.setInt32(at, owner);
     view.setInt32(at + 4, value.length);
-    setBytes(chunk.bytes, value, at + HEADER_BYTES);
+    chunk.bytes.set(value, at + HEADER_BYTES);
     chunk.endBytes += entryBytes(value.length);
     return ((this.#current << CHUNK_BITS) | (at >>> STEP_BITS)) >>> 0;
   }

@@ -30,7 +30,7 @@ export function readLoginSection(text: string, title: string): JaasOptions {
   const tokens = tokenize(text);
   if (tokens.includes('"')) return { ok: false, problem: 'a text in quotes has no end' };
   let section: readonly string[] | undefined;
-  for (let start = 0; start < tokens.length; ) {
+  for (let start = 0; start < tokens.length;) {
     const name = tokens[start] as string;
     if (/^[{};=]$/.test(name) || tokens[start + 1] !== '{') {
       return { ok: false, problem: 'it holds more than sections, such as Server { … };' };

@@ -220,7 +220,7 @@ export class FileOverlay {
     assert(write !== undefined && handle !== undefined, 'one write can be flushed now');
     const { bytes, offset } = this.#take(write);
     const startedMs = performance.now();
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       done += writeSync(handle.fd, bytes, done, bytes.length - done, offset + done);
     }
     const tookMs = performance.now() - startedMs;
@@ -243,7 +243,7 @@ export class FileOverlay {
   async writeOut(): Promise<void> {
     const changes = this.#takeChanges();
     this.#isDurable = false;
-    for (let index = 0; index < changes.length; ) {
+    for (let index = 0; index < changes.length;) {
       const change = changes[index] as Change;
       if (change.kind === 'truncate') {
         await this.#handle.truncate(change.sizeBytes);
@@ -281,7 +281,7 @@ function hasBytes(block: FilePart | undefined, offset: number, end: number): blo
 const MAX_PIECES = 512;
 
 async function readFully(handle: FileHandle, bytes: Uint8Array, offset: number): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     const { bytesRead } = await handle.read(bytes, done, bytes.length - done, offset + done);
     if (bytesRead === 0) return;
     done += bytesRead;

@@ -38,7 +38,7 @@ const never = new Int32Array(new SharedArrayBuffer(4));
 function print(text: string): void {
   const bytes = Buffer.from(text);
   let waits = 0;
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     try {
       done += writeSync(STDERR, bytes, done);
     } catch (error) {

@@ -30,7 +30,7 @@ function* poll(offsets: Offsets): Program<{ readonly records: Records; readonly 
 /** Polls until nothing new comes. */
 function* readToEnd(start: Offsets): Program<Records> {
   const all: Record<string, Records[string]> = {};
-  for (let offsets = start; ; ) {
+  for (let offsets = start; ;) {
     const { records, next } = yield* poll(offsets);
     for (const [key, found] of Object.entries(records)) all[key] = [...(all[key] ?? []), ...found];
     if (Object.keys(next).every((key) => next[key] === offsets[key])) return all;

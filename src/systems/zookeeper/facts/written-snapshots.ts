@@ -64,7 +64,7 @@ function advanced(
   links: ReadonlyMap<bigint, Link>,
 ): PlainState | undefined {
   const payloads: Uint8Array[] = [];
-  for (let at = zxid; at !== state.zxid; ) {
+  for (let at = zxid; at !== state.zxid;) {
     const link = links.get(at);
     if (link?.previous === undefined || link.previous >= at || at < state.zxid) return undefined;
     payloads.push(link.payload);

@@ -71,7 +71,7 @@ function* shorten(failing: Behaviour): Generator<Behaviour, void, number | undef
   // The steps that are left are no longer those of a mutant, or of Paxos.
   const { mutant: _, ...common } = { ...failing, model: 'zab', title: 'a shrunk behaviour' };
   const search = shrinkBehaviour(spec, startOf(spec), failing.steps);
-  for (let next = search.next(); next.done !== true; ) {
+  for (let next = search.next(); next.done !== true;) {
     const steps = next.value.map(({ action, params }) => ({ action, params }));
     next = search.next(yield { ...common, steps });
   }

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HarnessError } from '../../../harness/support/harness-error.ts';
-import { installAdvice } from '../../../harness/support/install-advice.ts';
+import { packageAdvice } from '../../../harness/support/install-advice.ts';
 import { homeOfJava } from '../../../harness/world/container/image-base.ts';
 
 /** Of Debian's package. */
@@ -39,7 +39,7 @@ export function findApache(jars = DEBIAN_JARS): ApacheInstallation {
       `Apache ZooKeeper is not on this host: ${
         classPath === undefined ? `${folder} has no zookeeper jar` : 'java is not installed'
       }`,
-      `Name an unpacked distribution with --jars, or ${installAdvice('Apache ZooKeeper')}`,
+      `Name an unpacked distribution with --jars, or ${apacheInstallAdvice()}`,
     );
   }
   const java = join(javaHome, 'bin/java');
@@ -70,4 +70,8 @@ function classPathOf(folder: string): readonly string[] | undefined {
   }
   // `conf` says what the servers log.
   return libraries === undefined ? undefined : [join(folder, 'conf'), join(libraries, '*')];
+}
+
+export function apacheInstallAdvice(): string {
+  return packageAdvice('Apache ZooKeeper', { apt: 'zookeeper' });
 }

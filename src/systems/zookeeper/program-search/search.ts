@@ -1,6 +1,7 @@
 /** The search of generated programs. Each case is one program, which fast-check shrinks if it fails. */
 
-import { check, property } from 'fast-check';
+import { type Arbitrary, Random, type Value } from 'fast-check';
+import { xorshift128plus } from 'pure-rand/generator/xorshift128plus';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Choices, Subject } from '../../../harness/interfaces/search.ts';
 import { ChoiceError } from '../../../harness/interfaces/search.ts';
@@ -41,6 +42,26 @@ function tryProgram(...args: Parameters<typeof runProgram>): string | undefined 
   }
 }
 
+/** Generates one value, and shrinks it if it fails. A case of a search is synchronous, and fast-check's own runner is not. */
+function smallestFailing<T>(
+  arbitrary: Arbitrary<T>,
+  seed: number,
+  fails: (value: T) => boolean,
+): T | undefined {
+  const generator = xorshift128plus(seed);
+  generator.jump();
+  let candidates: IteratorObject<Value<T>> = [
+    arbitrary.generate(new Random(generator), undefined),
+  ].values();
+  let smallest: T | undefined;
+  for (;;) {
+    const failing = candidates.find(({ value }) => fails(value));
+    if (failing === undefined) return smallest;
+    smallest = failing.value;
+    candidates = arbitrary.shrink(smallest, failing.context);
+  }
+}
+
 export function programSearch(hasRuntime: boolean): Subject {
   return (choices: Choices): void => {
     const isStandalone = !choices.chance(600);
@@ -60,12 +81,10 @@ export function programSearch(hasRuntime: boolean): Subject {
         failures.set(key, tryProgram(program, layout, `${seed}`));
       return failures.get(key);
     };
-    const drawn = property(programs(choices), (program) => failureOf(program) === undefined);
-    const { counterexample, errorInstance } = check(drawn, { seed, numRuns: 1, unbiased: true });
-    if (errorInstance instanceof ChoiceError) throw errorInstance;
-    if (counterexample === null) return;
+    const program = smallestFailing(programs(choices), seed, (p) => failureOf(p) !== undefined);
+    if (program === undefined) return;
     choices.note(`// ${layoutText(layout)}`);
-    for (const line of programText(counterexample[0], hostsOf(layout))) choices.note(line);
-    throw new Error(failureOf(counterexample[0]));
+    for (const line of programText(program, hostsOf(layout))) choices.note(line);
+    throw new Error(failureOf(program));
   };
 }

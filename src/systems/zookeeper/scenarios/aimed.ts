@@ -38,7 +38,7 @@ export const mixedScenario: JobScenario = {
   script(draw) {
     const { prng, nemesis } = draw;
     const steps: ScriptStep[] = [];
-    for (let atMs = FIRST_MS; atMs < mixedLengthMs(draw); ) {
+    for (let atMs = FIRST_MS; atMs < mixedLengthMs(draw);) {
       for (const { restMs, ...step } of [
         ...prng.shuffle(mixedFaults.slice(0, 3)),
         mixedFaults[3],

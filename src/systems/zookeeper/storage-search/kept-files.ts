@@ -26,7 +26,7 @@ export function namesOf(files: ServerFiles, prefix = ''): string[] {
 /** Finds the records of a log without the reader of the server. */
 export function* recordsOf(log: Uint8Array): Generator<{ from: number; to: number }, void> {
   const view = new DataView(log.buffer, log.byteOffset, log.length);
-  for (let from = LOG_HEADER_SIZE_BYTES; from + HEAD_BYTES <= log.length; ) {
+  for (let from = LOG_HEADER_SIZE_BYTES; from + HEAD_BYTES <= log.length;) {
     const sizeBytes = view.getUint32(from + 8);
     if (sizeBytes === 0) return;
     const to = from + HEAD_BYTES + sizeBytes + 1;
@@ -51,7 +51,7 @@ export function demandKept(before: ServerFiles, after: ServerFiles, prefix: stri
     if (!name.includes(`/version-2/${prefix}`) || !WITH_DATA.test(name)) continue;
     const parts = [...after].filter(([other]) => other.includes(baseOf(name)));
     const endBytes = usedBytesOf(bytes) - LOG_SEAL_SIZE_BYTES;
-    for (let at = LOG_HEADER_SIZE_BYTES; at < endBytes; ) {
+    for (let at = LOG_HEADER_SIZE_BYTES; at < endBytes;) {
       const from = at;
       for (const [other, part] of parts) {
         const offset = Number(other.split('.from-')[1] ?? 0);

@@ -1,5 +1,5 @@
 /** The fast reader of usual events gives what the general reader gives, or nothing. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readEdn } from '../../../../src/checker/formats/edn.ts';
 import {
@@ -39,7 +39,7 @@ describe.each([
     expect(reader.read(usual, 0)).toEqual(general(usual));
   });
 
-  test('is read rightly or not at all after a change', () => {
+  test('is read rightly or not at all after a change', async () => {
     const change = fc.tuple(fc.nat(usual.length), fc.nat(2), fc.constantFrom(...PIECES));
     let accepted = 0;
     const isRight = fc.property(fc.array(change, { minLength: 1, maxLength: 2 }), (changes) => {
@@ -51,7 +51,7 @@ describe.each([
       accepted++;
       expect(event).toEqual(general(text.slice(0, reader.at)));
     });
-    fc.assert(isRight, { numRuns: 3000 });
+    await fc.assert(isRight, { numRuns: 3000 });
     expect(accepted).toBeGreaterThan(60);
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseExactJson, parseJson } from '../../../../src/checker/history/json.ts';
 import {
@@ -34,9 +34,9 @@ describe('parseNumber', () => {
     expect(parseNumber(word)).toBe(value);
   });
 
-  test('a double that was printed comes back', () => {
+  test('a double that was printed comes back', async () => {
     const doubles = fc.double({ noNaN: true, noDefaultInfinity: true });
-    fc.assert(fc.property(doubles, (value) => Number(parseNumber(String(value))) === value));
+    await fc.assert(fc.property(doubles, (value) => Number(parseNumber(String(value))) === value));
   });
 });
 
@@ -50,8 +50,8 @@ test('sums are exact, and have the same form as numbers that were read', () => {
 });
 
 describe('JSON', () => {
-  test('the exact reader agrees with JSON.parse', () => {
-    fc.assert(
+  test('the exact reader agrees with JSON.parse', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom(0, 2), (value, space) => {
         const text = JSON.stringify(value, null, space);
         // Both are rounded in the end.

@@ -1,5 +1,5 @@
 /** Lists keep their content and their numbers, also in a history that is too long to keep them as arrays. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { canonicalText, Values } from '../../../../src/checker/history/values.ts';
 
@@ -21,12 +21,12 @@ const item = fc.constantFrom<unknown>(
 );
 const list = fc.array(fc.oneof(item, fc.array(item, { maxLength: 2 })), { maxLength: 3 });
 
-test('two lists have the same number if and only if they are equal as JSON', () => {
+test('two lists have the same number if and only if they are equal as JSON', async () => {
   const values = new Values();
   const long = new Array(1 << 19).fill(7);
   expect(values.at(values.idOf(long)) === long).toBe(false);
   const ids = new Map<string, number>();
-  for (const value of fc.sample(fc.oneof(item, list), 2000)) {
+  for (const value of await fc.sample(fc.oneof(item, list), 2000)) {
     const [text, id] = [canonicalText(value), values.idOf(value)];
     expect(id, text).toBe(ids.get(text) ?? id);
     ids.set(text, id);

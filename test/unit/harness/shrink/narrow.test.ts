@@ -56,7 +56,7 @@ function narrowed(second, fails) {
   const smallest = { plan, run: runOf(plan, second) };
   const tried = [];
   const search = narrow(smallest);
-  for (let step = search.next(); !step.done; ) {
+  for (let step = search.next(); !step.done;) {
     tried.push(step.value.map(idsOf));
     const found = step.value.find(fails);
     if (found) Object.assign(smallest, { plan: found, run: runOf(found) });

@@ -1,6 +1,6 @@
 /** The tally of a portfolio: many runs of many machines, in any order. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../../../src/api/harness.ts';
 import type { Verdict } from '../../../../src/checker/verdict.ts';
@@ -39,7 +39,7 @@ function tallyOf(runs: readonly PortfolioRun[]) {
 
 const runs = Array.from({ length: 40 }, (_, index) => runAt(index));
 
-test('the same runs give the same tally in any order', () => {
+test('the same runs give the same tally in any order', async () => {
   const expected = tallyOf(runs);
   expect(expected).toMatchObject({
     runs: 40,
@@ -50,7 +50,7 @@ test('the same runs give the same tally in any order', () => {
   // Eight violations are kept, and so is the first failure of each other property.
   expect(expected.kept.map(({ index }) => index)).toEqual([1, 3, 5, 9, 13, 17, 21, 25, 29, 37]);
   const orders = fc.shuffledSubarray(runs, { minLength: runs.length });
-  fc.assert(
+  await fc.assert(
     fc.property(orders, (order) => {
       expect(tallyOf(order)).toEqual(expected);
     }),

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { Breaks } from '../../../../src/harness/interfaces/breaks.ts';
@@ -203,7 +203,7 @@ const PROTOCOLS = Object.entries({ postgresProtocol, redisProtocol });
 
 test.each(PROTOCOLS)(
   '%s reads any bytes alike in any pieces, and asks for no large piece',
-  (_, protocol) => {
+  async (_, protocol) => {
     const read = (directions) => {
       const seen = [];
       const note = (...said) => seen.push(said);
@@ -222,7 +222,7 @@ test.each(PROTOCOLS)(
       }
       return seen;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(dialogue, (directions) => {
         expect(read(directions)).toEqual(read(directions.map((all) => [Buffer.concat(all)])));
       }),
@@ -253,7 +253,7 @@ test.each(PROTOCOLS)(
       await ended;
       return Buffer.concat(received);
     };
-    const property = fc.asyncProperty(dialogue, async ([requests, replies]) => {
+    const property = fc.property(dialogue, async ([requests, replies]) => {
       const client = connect({ port, host: '127.0.0.1', allowHalfOpen: true });
       const [accepted] = await once(server, 'connection');
       const got = await Promise.all([exchange(accepted, replies), exchange(client, requests)]);

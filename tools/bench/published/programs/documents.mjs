@@ -1,6 +1,11 @@
 /** Inserts documents into a file of NeDB, and compacts it on request. */
-import { promisify } from 'node:util';
+import { createRequire } from 'node:module';
+import { promisify, types } from 'node:util';
 import { alias, load, nodeId, serve } from './serve.mjs';
+
+// NeDB calls these two functions, which Node.js has removed.
+const { isDate, isRegExp } = types;
+Object.assign(createRequire(import.meta.url)('node:util'), { isDate, isRegExp });
 
 const db = new (load(alias))({ filename: 'data/documents.db', autoload: true });
 const insert = promisify(db.insert.bind(db));

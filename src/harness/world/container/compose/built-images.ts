@@ -96,7 +96,7 @@ export function buildOf(
 /** Groups of services, of which each uses only images of earlier groups. Those of a cycle come last, and fail to build. */
 export function buildOrder(builds: ReadonlyMap<string, RunBuild>): string[][] {
   const groups: string[][] = [];
-  for (let left = [...builds.keys()]; left.length > 0; ) {
+  for (let left = [...builds.keys()]; left.length > 0;) {
     const ready = left.filter((key) => !builds.get(key)?.needs.some((one) => left.includes(one)));
     groups.push(ready.length > 0 ? ready : left);
     left = left.filter((key) => !groups.flat().includes(key));

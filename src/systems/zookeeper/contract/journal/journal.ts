@@ -99,10 +99,7 @@ export interface JournalReply {
 }
 
 export type WatchEventName =
-  | 'nodeCreated'
-  | 'nodeDeleted'
-  | 'nodeDataChanged'
-  | 'nodeChildrenChanged';
+  'nodeCreated' | 'nodeDeleted' | 'nodeDataChanged' | 'nodeChildrenChanged';
 
 /** A server keeps watches in two tables. Returns true if this event fires a watch in that table. */
 export function isHeardBy(table: 'data' | 'child', event: WatchEventName): boolean {

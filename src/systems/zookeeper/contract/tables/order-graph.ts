@@ -134,7 +134,7 @@ export class OrderGraph {
 
 function pathTo(cameFrom: ReadonlyMap<number, number>, start: number, last: number): number[] {
   const path = [last];
-  for (let node = last; node !== start; ) {
+  for (let node = last; node !== start;) {
     node = cameFrom.get(node) ?? start;
     path.unshift(node);
   }

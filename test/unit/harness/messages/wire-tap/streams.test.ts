@@ -46,7 +46,7 @@ function read(
   const tap = new WireTap([link], () => 0, decodeZooKeeper);
   const connection = tap.connection(link, 1, 2);
   const prng = prngStream(seed ?? '', 'pieces');
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const size = seed === undefined ? bytes.length : prng.int(1, 9);
     connection.bytes(direction, bytes.subarray(at, at + size));
     at += size;

@@ -1,5 +1,5 @@
 /** Captured packets: out of order, sent twice, with a hole, cut short. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PcapReader, type Segment } from '../../../../../src/harness/messages/wire-tap/pcap.ts';
 import { Reassembly } from '../../../../../src/harness/messages/wire-tap/reassembly.ts';
@@ -160,7 +160,7 @@ describe('connections', () => {
 describe("the engine's clock", () => {
   const ns = (ms) => BigInt(Math.round(ms * 1e6));
 
-  test('gives no packet a later time than its own, however far it is off or set forward', () => {
+  test('gives no packet a later time than its own, however far it is off or set forward', async () => {
     const within = (min, max) => fc.integer({ min, max });
     const property = fc.property(
       within(-1e6, 1e6),
@@ -187,7 +187,7 @@ describe("the engine's clock", () => {
         }
       },
     );
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   test.each([

@@ -1,5 +1,5 @@
 /** The committed log against a plain list. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   CommittedLog,
@@ -16,9 +16,9 @@ const txn = (zxid: Zxid, sizeBytes: number): CommittedTxn => ({
 const textOf = (txns: readonly CommittedTxn[]): string[] =>
   txns.map(({ zxid, bytes }) => `${zxid} ${Buffer.from(bytes).toString('latin1')}`);
 
-it('keeps the newest transactions, whatever follows', () => {
+it('keeps the newest transactions, whatever follows', async () => {
   const sizes = fc.integer({ min: 0, max: 3000 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 5 }),
       fc.array(sizes, { maxLength: 30 }),

@@ -1,7 +1,7 @@
 /** The table of nodes against plain maps, and its views against copies that were made when they were opened. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PersistedStat } from '../../../../../src/server/core/context/snapshot-port.ts';
 import { pzxidOf } from '../../../../../src/server/core/tree/future-stat.ts';
@@ -91,9 +91,9 @@ const steps = fc.array(fc.tuple(fc.constantFrom('add', 'add', 'remove', 'view', 
   size: 'max',
 });
 
-test('finds, lists and removes nodes as a plain map, and views stay as they were', () => {
+test('finds, lists and removes nodes as a plain map, and views stay as they were', async () => {
   let seenByViews = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const pair = new Pair();
       const { table, plain } = pair;
@@ -286,8 +286,8 @@ function expectNode(node: Znode, aclKey: bigint, stat: PersistedStat): void {
   expect(written.finish()).toEqual(plainly.finish());
 }
 
-test('a row keeps any stat, from a transaction or a snapshot, and leaves nothing to other nodes', () => {
-  fc.assert(
+test('a row keeps any stat, from a transaction or a snapshot, and leaves nothing to other nodes', async () => {
+  await fc.assert(
     fc.property(anyLong, anyStat, anyStat, fc.boolean(), (aclKey, stat, later, isEncoded) => {
       const table = new NodeTable();
       const added = { path: '/a', data: Uint8Array.of(1), aclKey, stat };

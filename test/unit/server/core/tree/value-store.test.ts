@@ -1,5 +1,5 @@
 /** The store of node data against a plain map. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SHARED_MAX_BYTES, ValueStore } from '../../../../../src/server/core/tree/value-store.ts';
 
@@ -11,10 +11,10 @@ const step = fc.record({
   }),
 });
 
-test('keeps what was added, wherever it moves, and never changes a large value that it has returned', () => {
+test('keeps what was added, wherever it moves, and never changes a large value that it has returned', async () => {
   let moves = 0;
   let overwrites = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
       const places = new Map<number, number>();
       const plain = new Map<number, Uint8Array>();

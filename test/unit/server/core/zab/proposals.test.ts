@@ -1,5 +1,5 @@
 /** The queues of proposals against plain arrays. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { DecidedTxn } from '../../../../../src/server/core/replica/replica.ts';
 import {
@@ -9,8 +9,8 @@ import {
 } from '../../../../../src/server/core/zab/proposal.ts';
 import { zxidFrom, zxidOf } from '../../../../../src/wire/zxid.ts';
 
-test('finds exactly the proposals that were added and not removed', () => {
-  fc.assert(
+test('finds exactly the proposals that were added and not removed', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 40, size: 'max' }), (steps) => {
       const proposals = new Proposals();
       const plain: Proposal[] = [];
@@ -34,9 +34,9 @@ test('finds exactly the proposals that were added and not removed', () => {
   );
 });
 
-test('a learner commits its proposals in their order, and applies only committed ones', () => {
+test('a learner commits its proposals in their order, and applies only committed ones', async () => {
   const step = fc.constantFrom('propose', 'commit', 'commit too early', 'apply');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const received = new ReceivedProposals();
       const committed: DecidedTxn[] = [];

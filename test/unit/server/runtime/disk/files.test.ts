@@ -12,7 +12,7 @@ import fs, {
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { FileOperationId, FileRequest, FileResult } from '../../../../../src/base/file.ts';
 import { Files } from '../../../../../src/server/runtime/disk/files.ts';
@@ -155,7 +155,7 @@ describe('files of the runtime', () => {
         );
       }
     };
-    await fc.assert(fc.asyncProperty(fc.array(anyChange, { maxLength: 20 }), check), {
+    await fc.assert(fc.property(fc.array(anyChange, { maxLength: 20 }), check), {
       numRuns: 25,
     });
   });
@@ -229,7 +229,7 @@ describe('files of the runtime', () => {
       }));
     let count = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(anyChange, { maxLength: 12, size: 'max' }), async (changes) => {
+      fc.property(fc.array(anyChange, { maxLength: 12, size: 'max' }), async (changes) => {
         let plain = Buffer.alloc(600_000).fill('x', 0, 1).fill('x', 599_999);
         const path = await preallocated(`log.${count++}`, plain.length);
         let position = 1;

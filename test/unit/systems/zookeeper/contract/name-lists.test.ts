@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NameSum } from '../../../../../src/systems/zookeeper/contract/tables/name-hash.ts';
 import {
@@ -19,8 +19,8 @@ const lists = fc
     });
   });
 
-test('a list has the sum and the names that it would have alone', () => {
-  fc.assert(
+test('a list has the sum and the names that it would have alone', async () => {
+  await fc.assert(
     fc.property(lists, (given) => {
       const known = new NameLists();
       const kept = given.map((names) => known.add(0, names));

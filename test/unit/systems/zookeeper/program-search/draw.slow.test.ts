@@ -1,6 +1,7 @@
 /** Generated programs use the whole public interface of the client with promises, as the compiler lists it. */
 import { createRequire } from 'node:module';
-import { sample } from 'fast-check';
+import { Random } from 'fast-check';
+import { xorshift128plus } from 'pure-rand/generator/xorshift128plus';
 import { expect, test } from 'vitest';
 import { sampleCases } from '../../../../../src/harness/interfaces/search.ts';
 import { programs } from '../../../../../src/systems/zookeeper/program-search/draw.ts';
@@ -48,7 +49,8 @@ function drawnUses() {
   };
   const make = { signal() {}, program() {} };
   const draw = (choices) => {
-    const [{ clients, steps }] = sample(programs(choices), { seed: choices.seed(), numRuns: 1 });
+    const random = new Random(xorshift128plus(choices.seed()));
+    const { clients, steps } = programs(choices).generate(random, undefined).value;
     for (const { options } of clients) add('connect', [options]);
     for (const { call } of steps.filter((step) => 'call' in step))
       for (const [at, [method, ...args]] of chainOf(call, make).entries())
