@@ -5,6 +5,7 @@ import { isNodeRecent, NODE_NEEDED } from '../build/node-version.ts';
 
 if (isNodeRecent()) {
   guardExitCode();
+  (await import('../build/compile-cache.ts')).keepCompiledCode();
   const { needsGuard, runGuarded } = await import('./commands/check/memory-guard.ts');
   const argv = process.argv.slice(2);
   if (needsGuard(argv)) {

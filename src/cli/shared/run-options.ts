@@ -20,17 +20,15 @@ import type { RunRequest } from '../../jobs/plans/plan-run.ts';
 import { UsageError } from '../../jobs/summary/errors.ts';
 import type { SystemName } from '../../systems/zookeeper/system.ts';
 import {
-  isSeedGiven,
   parseCount,
   parseDuration,
   parseNames,
   parsePercent,
-  parseSeed,
   parseShard,
-  randomSeed,
   unknownName,
 } from './arguments.ts';
 import { parseTiming, timingOptions } from './fault-timing.ts';
+import { isSeedGiven, parseSeed, randomSeed } from './seed-argument.ts';
 
 export interface AskedRun extends RunRequest {
   /** Undefined: the default job. */

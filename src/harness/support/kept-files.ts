@@ -1,33 +1,19 @@
-/** Keeps files in the user's cache, by a hash of their inputs. Some are programs, so only this user may write their folder. */
+/** Keeps files in the user's cache, by a hash of their inputs. */
 import { createHash } from 'node:crypto';
-import { existsSync, linkSync, lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { existsSync, linkSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { threadId } from 'node:worker_threads';
+import { privateCacheFolder, usualCacheFolder } from '../../build/user-cache.ts';
 
 const DRAFT = 'draft-';
 /** No work takes so long. An older draft is that of a process that was killed. */
 const DRAFT_MS = 600_000;
 
-function isPrivate(folder: string): boolean {
-  try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const found = lstatSync(folder);
-    // Windows has neither owners nor modes, and a user's folders are private there.
-    if (process.geteuid === undefined) return found.isDirectory();
-    return found.isDirectory() && found.uid === process.geteuid() && (found.mode & 0o222) === 0o200;
-  } catch {
-    return false;
-  }
-}
-
 export function keptFolder(): string {
-  // `env-paths` names another folder on macOS and Windows, which would lose the key that signs stored plans.
-  const usual = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'umpire');
-  const found = [usual, join(tmpdir(), `umpire-cache-${process.geteuid?.()}`)].find(isPrivate);
-  if (found !== undefined) return found;
-  throw new Error(`it needs a folder that only this user can write, such as ${usual}`);
+  const folder = privateCacheFolder();
+  if (folder !== undefined) return folder;
+  throw new Error(`it needs a folder that only this user can write, such as ${usualCacheFolder()}`);
 }
 
 /** The path of the result of these inputs, whether it is kept or not. */

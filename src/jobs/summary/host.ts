@@ -1,7 +1,7 @@
 /** Facts about this host, as results and messages show them. */
+import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { readVersion } from '../../build/installation.ts';
-import { cores } from '../engine/run-context.ts';
 
 /** Short paths where the working directory is above them. */
 export function shownPath(path: string): string {
@@ -13,6 +13,6 @@ export function describeEnvironment(): Record<string, string> {
   return {
     umpire: readVersion(),
     'node version': process.version,
-    platform: `${process.platform} ${process.arch}, ${cores} cores`,
+    platform: `${process.platform} ${process.arch}, ${availableParallelism()} cores`,
   };
 }

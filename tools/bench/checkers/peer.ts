@@ -105,10 +105,8 @@ export function benchPeer(
     });
     const [theirVerdict] = costs[1].output.split(' ');
     const isAgreed = theirVerdict === verdict || theirVerdict === 'unknown';
-    if (
-      !isAgreed ||
-      !costs[0].output.startsWith(verdict === 'linearizable' ? 'PASS' : 'VIOLATION')
-    ) {
+
+    if (!isAgreed || !costs[0].output.startsWith(verdict)) {
       wrong++;
       print(`${verdict}, but porcupine says ${theirVerdict}, and the command: ${costs[0].output}`);
     }

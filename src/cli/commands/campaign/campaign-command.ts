@@ -21,7 +21,7 @@ import { shownPath } from '../../../jobs/summary/host.ts';
 import { summarizeJob } from '../../../jobs/tasks/job.ts';
 import { withTestbed } from '../../../jobs/tasks/job-context.ts';
 import { Triage } from '../../../jobs/tasks/triage.ts';
-import { isSeedGiven, parseCount, randomSeed } from '../../shared/arguments.ts';
+import { parseCount } from '../../shared/arguments.ts';
 import { DEFAULT_STORE } from '../../shared/defaults.ts';
 import { storedOptions } from '../../shared/jobs/maelstrom-job.ts';
 import {
@@ -31,6 +31,7 @@ import {
 import { moduleOf, storedJob } from '../../shared/jobs/stored-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import { commandWithOptions } from '../../shared/run-options.ts';
+import { isSeedGiven, randomSeed } from '../../shared/seed-argument.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { withOwnServers } from '../../shared/systems.ts';
 import {

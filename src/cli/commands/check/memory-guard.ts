@@ -3,7 +3,7 @@
  * reports it as the verdict `unknown`.
  */
 import { type IOType, spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
@@ -13,8 +13,20 @@ const UNKNOWN = 2;
 const OUT_OF_MEMORY =
   /out of memory|Fatal JavaScript invalid|bad_alloc|allocation failed|(Map|Set) maximum size exceeded|Invalid string length/i;
 
-export const needsGuard = (argv: readonly string[]): boolean =>
-  argv[0] === 'check' && process.env[IS_GUARDED] === undefined;
+/** No checker needs so much heap for a byte of its history, compressed or not. The tables of a search have their own limit. */
+const HEAP_PER_BYTE = 10_000;
+
+export function needsGuard(argv: readonly string[]): boolean {
+  return argv[0] === 'check' && process.env[IS_GUARDED] === undefined && !isSmallHistory(argv);
+}
+
+/** For a small history, a second process would take longer than the check. */
+function isSmallHistory(argv: readonly string[]): boolean {
+  if (!argv.includes('--model') || argv.includes('-')) return false;
+  const limit = getHeapStatistics().heap_size_limit / HEAP_PER_BYTE;
+  const files = argv.filter((word) => existsSync(word)).map((path) => statSync(path));
+  return files.every((file) => file.isFile() && file.size < limit);
+}
 
 /** Runs this process's command line again, and returns the exit code. */
 export async function runGuarded(argv: readonly string[]): Promise<number> {

@@ -16,15 +16,9 @@ import {
   columnTitle,
   comparisonRows,
 } from '../../../report/comparison/index.ts';
-import {
-  parseCount,
-  parseDuration,
-  parseNames,
-  parseSeed,
-  randomSeed,
-  unknownName,
-} from '../../shared/arguments.ts';
+import { parseCount, parseDuration, parseNames, unknownName } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
+import { parseSeed, randomSeed } from '../../shared/seed-argument.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { withOwnServers } from '../../shared/systems.ts';
 import { loadTestFile } from '../../shared/test-file.ts';

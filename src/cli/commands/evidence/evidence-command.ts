@@ -20,13 +20,8 @@ import { shellWord } from '../../../harness/support/shell-word.ts';
 import { requireWorld } from '../../../harness/world/shared/platform.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
 import { shownPath } from '../../../jobs/summary/host.ts';
-import {
-  parseDuration,
-  parseNames,
-  parseSeed,
-  randomSeed,
-  unknownName,
-} from '../../shared/arguments.ts';
+import { parseDuration, parseNames, unknownName } from '../../shared/arguments.ts';
+import { parseSeed, randomSeed } from '../../shared/seed-argument.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { withOwnServers } from '../../shared/systems.ts';
 import { writeEvidence } from '../claims/claims-files.ts';

@@ -12,7 +12,6 @@ import { unusedSourcesSeed } from '../../../main-job/job-seed.ts';
 import { runMainJob, TEST_FILE } from '../../../main-job/main-job.ts';
 import { testbed as ownServers } from '../../../main-job/testbeds/built-in.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
-import { isSeedGiven } from '../../shared/arguments.ts';
 import { builtInJob } from '../../shared/jobs/built-in-job.ts';
 import { jobRequest, mainJobArguments } from '../../shared/jobs/main-job.ts';
 import { testJob } from '../../shared/jobs/test-job.ts';
@@ -27,6 +26,7 @@ import {
   type RunOptions,
   runFlags,
 } from '../../shared/run-options.ts';
+import { isSeedGiven } from '../../shared/seed-argument.ts';
 import { readVersion, type Shell } from '../../shared/shell.ts';
 
 export async function runOwnServers(options: RunOptions & RunFlags, shell: Shell): Promise<number> {

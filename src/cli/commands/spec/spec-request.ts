@@ -8,7 +8,8 @@ import { prngStream } from '../../../base/prng.ts';
 import { commandLine } from '../../../build/installation.ts';
 import { shellWord } from '../../../harness/support/shell-word.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
-import { parseCount, parseSeed, randomSeed, unknownName } from '../../shared/arguments.ts';
+import { parseCount, unknownName } from '../../shared/arguments.ts';
+import { parseSeed, randomSeed } from '../../shared/seed-argument.ts';
 
 export interface SpecOptions {
   /** `servers=2,txns=1`, or the name of a list of runs. */

@@ -10,13 +10,14 @@ import type { WorldName } from '../../../harness/interfaces/world.ts';
 import { requireWorld } from '../../../harness/world/shared/platform.ts';
 import { LARGEST_SIZE, type ToleranceRequest } from '../../../main-job/tolerance/ensembles.ts';
 import { runTolerance, runTolerancePlans } from '../../../main-job/tolerance/save-tolerance.ts';
-import { parseCount, parseNames, parseSeed, randomSeed } from '../../shared/arguments.ts';
+import { parseCount, parseNames } from '../../shared/arguments.ts';
 import {
   LARGEST_PLANNED,
   parseSizes,
   toleranceArguments,
 } from '../../shared/jobs/tolerance-options.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
+import { parseSeed, randomSeed } from '../../shared/seed-argument.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { withOwnServers } from '../../shared/systems.ts';
 import { toleranceText } from './tolerance-text.ts';

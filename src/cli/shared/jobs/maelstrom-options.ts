@@ -8,8 +8,9 @@ import { defaultParams, NODES_MAX, type TestParams } from '../../../systems/mael
 import { topologyNames } from '../../../systems/maelstrom/protocol/topology.ts';
 import { definitions } from '../../../systems/maelstrom/workloads/index.ts';
 import { consistencyModels } from '../../../systems/maelstrom/workloads/transactions.ts';
-import { parseCount, parseDuration, parseNames, parseSeed, randomSeed } from '../arguments.ts';
+import { parseCount, parseDuration, parseNames } from '../arguments.ts';
 import { resolveNemesis } from '../run-options.ts';
+import { parseSeed, randomSeed } from '../seed-argument.ts';
 import { namedNodes } from './maelstrom-nodes.ts';
 
 export interface MaelstromRequest {

@@ -5,15 +5,14 @@ import {
   parseDuration,
   parseNames,
   parsePercent,
-  parseSeed,
   parseShard,
-  randomSeed,
 } from '../../../../src/cli/shared/arguments.ts';
 import {
   againCommands,
   parseRunOptions,
   resolveNemesis,
 } from '../../../../src/cli/shared/run-options.ts';
+import { parseSeed, randomSeed } from '../../../../src/cli/shared/seed-argument.ts';
 import { usualFaults } from '../../../../src/harness/generate/phase-table.ts';
 import { describeError, UsageError } from '../../../../src/jobs/summary/errors.ts';
 
