@@ -1,4 +1,4 @@
-/** A server, a client, a checker and the harness in one program: `node tour.ts`, or `npx tsx tour.ts`. */
+/** A server, a client, a checker and the harness in one program: `node tour.ts`. */
 import { createServer, toText, ZooKeeper } from 'umpire';
 import { check, historyOf, registerModel } from 'umpire/checker';
 import { generatePlan, runSimulated } from 'umpire/harness';

@@ -150,7 +150,7 @@ test('missing packages are a reason', async () => {
   vi.spyOn(loader, '_resolveFilename').mockImplementation((name, ...rest) =>
     resolve(name === 'dockerode' ? 'not-installed' : name, ...rest),
   );
-  expect(await why()).toBe('dockerode is not installed: npm install dockerode@4');
+  expect(await why()).toBe('dockerode is not installed: npm install dockerode@5');
 });
 
 test('a user who insists on containers gets advice', async () => {
