@@ -14,7 +14,7 @@ import { blocksIn, patched, readPage } from '../support/cli/snippets.ts';
 
 const root = join(import.meta.dirname, '../..');
 const [naive = '', testFile = '', diff = ''] = blocksIn(
-  readPage('docs/guides/test-your-application.md'),
+  readPage('docs/zookeeper/application.md'),
 )
   .filter(({ language }) => language === 'js' || language === 'diff')
   .map(({ code }) => code);

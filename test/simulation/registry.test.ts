@@ -1,5 +1,5 @@
 /**
- * The AP registry with Netflix's own timings, in simulated time. The numbers of docs/reference/registry.md come from here.
+ * The AP registry with Netflix's own timings, in simulated time. The numbers of docs/zookeeper/registry.md come from here.
  */
 import { expect, test } from 'vitest';
 import type { Actor, Ensemble, Script } from '../../src/experiments/ensemble.ts';

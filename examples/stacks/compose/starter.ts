@@ -13,7 +13,7 @@ export const system = defineSystem({
 });
 
 // This finds nodes that crash or stop accepting connections. It checks none of their data, so it cannot pass.
-// Replace it with your own operations and a check: see docs/guides/test-your-stack.md in the package.
+// Replace it with your own operations and a check: see docs/guides/postgres.md in the package.
 export const workload = defineWorkload(system, {
   name: 'accepts-connections',
   pauseMs: 200,

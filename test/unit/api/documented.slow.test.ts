@@ -12,7 +12,7 @@ const program = parseOnly(entryPoints.map(({ file }) => file));
 const exported = entryPoints.flatMap(({ entry, file }) =>
   exportsOf(program, file).map((one) => ({ ...one, name: `${entry} ${one.name}` })),
 );
-const parts = snippetsOf('docs/guides/write-a-model.md', 'umpire/spec');
+const parts = snippetsOf('docs/models/write-a-model.md', 'umpire/spec');
 const tutorial = {
   name: 'the tutorial of models',
   code: parts.map(({ code }) => code).join(''),
@@ -21,7 +21,7 @@ const tutorial = {
 /** The guide drives the tutorial's model. Steps that do not fit this model must not compile. */
 const driving = {
   ...tutorial,
-  code: `${tutorial.code}${snippetsOf('docs/guides/test-with-a-model.md', 'umpire/harness')[0]?.code}
+  code: `${tutorial.code}${snippetsOf('docs/models/test-with-a-model.md', 'umpire/harness')[0]?.code}
     const [ask, observe] = [() => {}, () => {}];
     drive(lock, {}, () => ({ observe, steps: { ask, acquire: ({ c }) => c.length, release: ask } }));
     // @ts-expect-error

@@ -1,11 +1,11 @@
-/** What docs/reference/client.md shows compiles, and prints what it says. */
+/** What docs/zookeeper/client.md shows compiles, and prints what it says. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { complaintsAbout, runSnippet, snippetsOf } from '../../support/cli/snippets.ts';
 
-const all = snippetsOf('docs/reference/client.md', 'umpire/client');
+const all = snippetsOf('docs/zookeeper/client.md', 'umpire/client');
 /** The first example makes the client that all others use. */
 const [connect = '', ...others] = all.map(({ code }) => code);
 const maker = connect.split('\n').find((line) => line.startsWith('const client')) ?? '';

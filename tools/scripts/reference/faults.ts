@@ -68,7 +68,7 @@ export function faultsPage(): string {
       '* The table does not cover the nodes of `umpire maelstrom`, which have worlds of their own.',
     ].join('\n'),
     "## Faults of ZooKeeper's servers",
-    'These run only in simulation. [Services](uses.md) have faults of their own too.',
+    'These run only in simulation. [Services](services.md) have faults of their own too.',
     table(
       ['fault', 'effect'],
       (system.faults ?? []).map(({ name, title }) => [code(name), title]),

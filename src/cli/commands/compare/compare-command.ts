@@ -126,7 +126,7 @@ async function contestantOf(name: string, shell: Shell): Promise<Contestant> {
       code: 'unknown-system',
       what: message,
       why: `${why} A file of yours may be named too.`,
-      next: 'docs/reference/registry.md describes such a file.',
+      next: 'docs/zookeeper/registry.md describes such a file.',
     });
   }
   const file = await loadTestFile(name);
@@ -137,7 +137,7 @@ async function contestantOf(name: string, shell: Shell): Promise<Contestant> {
     throw new UsageError({
       code: 'no-discovery',
       what: `${name} exports no workload of service discovery.`,
-      next: 'Write `export const workload = discoveryOn({ … })`; docs/reference/registry.md has an example.',
+      next: 'Write `export const workload = discoveryOn({ … })`; docs/zookeeper/registry.md has an example.',
     });
   }
   return {

@@ -14,14 +14,14 @@ export async function loadModels(path: string): Promise<ReadonlyMap<string, Mode
     throw new UsageError({
       code: 'no-model-file',
       what: `${path} is not a file.`,
-      next: 'Name a file that exports a model: docs/guides/write-a-model.md.',
+      next: 'Name a file that exports a model: docs/models/write-a-model.md.',
     });
   }
   if (!/\.[cm]?[jt]s$/.test(path)) {
     throw new UsageError({
       code: 'no-model-file',
       what: `${path} is neither TypeScript nor JavaScript.`,
-      next: 'Check a model in Quint or TLA+ with its own tools. Its traces can drive a system: docs/guides/test-with-a-model.md.',
+      next: 'Check a model in Quint or TLA+ with its own tools. Its traces can drive a system: docs/models/test-with-a-model.md.',
     });
   }
   const module = await importUserFile(path, 'model-file-broken');

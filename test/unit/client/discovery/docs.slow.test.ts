@@ -1,11 +1,11 @@
-/** What docs/reference/client.md shows compiles, runs, and prints what it says. */
+/** What docs/zookeeper/client.md shows compiles, runs, and prints what it says. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { complaintsAbout, runSnippet, snippetsOf } from '../../../support/cli/snippets.ts';
 
-const snippets = snippetsOf('docs/reference/client.md', 'umpire/discovery');
+const snippets = snippetsOf('docs/zookeeper/client.md', 'umpire/discovery');
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'umpire-snippets-'));
