@@ -39,9 +39,9 @@ import type { Shell } from './shared/shell.ts';
 /** The commands under the headings of the help. */
 const groups = {
   'Test a system:': [
-    declareRun,
-    declareTest,
     declareInit,
+    declareTest,
+    declareRun,
     declareMaelstrom,
     declareCompare,
     declareTolerance,
@@ -61,15 +61,16 @@ const groups = {
 
 const examples = `
 Examples:
-  ${commandLine('run').padEnd(46)}  the main job: CP, no split brain, 2n−1 ≡ 2n
-  ${commandLine('test', 'my-system.ts').padEnd(46)}  your own system; init writes such a file
+  ${commandLine('init').padEnd(46)}  create a test file for your application
+  ${commandLine('test').padEnd(46)}  test your application under faults
+  ${commandLine('replay', 'store/latest').padEnd(46)}  repeat the latest run
+  ${commandLine('run').padEnd(46)}  test the built-in ZooKeeper-compatible server
   ${commandLine('run', '--workload lock --nodes 5 --seed 5eed')}
   ${commandLine('run', '--world process --nemesis kill,partition --time-limit 30s')}
   ${commandLine('zoo', 'run half-is-enough')}
-  ${commandLine('replay', 'store/latest')}
 
-Exit codes: 0 pass, 1 violation, 2 unknown, 3 not exercised, 4 one seed gave two traces,
-5 harness error, 64 wrong usage, 130 interrupted.`;
+Exit codes: 0 pass, 1 violation, 2 unknown, 3 not exercised, 4 nondeterministic run,
+5 harness error, 64 usage error, 130 interrupted.`;
 
 /** Runs one command line; resolves to its exit code. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
@@ -119,7 +120,9 @@ async function withShell(
 /** Each command calls `act` with its work. */
 export function buildProgram(act: Act): Command {
   const program = new Command('umpire')
-    .description('Tests ZooKeeper, or your own system, under faults, and judges what clients saw.')
+    .description(
+      'Fault-injection testing for distributed systems, with deterministic simulation and Jepsen-style checkers. Includes a ZooKeeper-compatible server.',
+    )
     .version(readVersion())
     .exitOverride()
     .configureOutput({ writeErr: () => {} })

@@ -345,6 +345,6 @@ describe('a plan is refused', () => {
     ['Math.random', () => Math.random()],
     ['the clock', () => Date.now()],
   ])('where draw uses %s', (_, value) => {
-    expect(plan(() => ({ f: 'add', value: value() }))).toThrow('gives other operations');
+    expect(plan(() => ({ f: 'add', value: value() }))).toThrow('returns different operations');
   });
 });

@@ -130,7 +130,9 @@ export const workload = { ...good, checkers: [{ name: 'own', promise: 'it is rig
     writeFileSync(join(folder, file), file === 'wrong.mjs' ? node('{ echo: 1 }') : failing);
   const output = await umpire(here, `${line} --shrink-budget 0 --json --out red`, 1);
   const [, words] = /npm run replay -- (\S+@.*?)(?: {2}#.*)?$/m.exec(output);
-  expect(await umpire(there, `replay ${words} --out again`, 1)).not.toContain('This code draws');
+  expect(await umpire(there, `replay ${words} --out again`, 1)).not.toContain(
+    'This code generates',
+  );
   const stored = (folder, out) => JSON.parse(readFileSync(join(folder, out, 'latest/result.json')));
   const first = stored(here, 'red');
   expect(stored(there, 'again').traceHash).toBe((first.runs?.[0] ?? first).traceHash);

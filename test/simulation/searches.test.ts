@@ -39,7 +39,7 @@ test('a searched server serves learners, although its oracle accepts one that do
 test.each([
   [{ name: 'client/lok' }, 'no search "client/lok"'],
   [{ name: 'client/lock', cases: 1, path: [] }, 'both'],
-  [undefined, 'needs the member'],
+  [undefined, 'needs the property'],
 ])('a plan with the search %j is refused', (search, why) => {
   expect(() => checkRunnable(withSearch(search), engine.workloads.get('search'))).toThrow(
     expect.objectContaining({ why: expect.stringContaining(why) }),

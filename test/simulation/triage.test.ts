@@ -40,7 +40,7 @@ test('each failure is printed with its command, and the first of a group is stor
 
   // Without the bug the seed gives another plan. Its pass says nothing about the failure.
   const other = await runPrinted(command.replace(` --zoo ${BUG}`, ''));
-  expect([other.exitCode, other.text]).toEqual([3, expect.stringContaining('This code draws')]);
+  expect([other.exitCode, other.text]).toEqual([3, expect.stringContaining('This code generates')]);
 });
 
 test('--fail-fast ends the job at its first failure, with the exit code of that failure', async () => {

@@ -22,7 +22,8 @@ import { withOperations } from '../shared/checks/with-operations.ts';
 
 export const configurationCheckers = checkersOf<Evidence>(
   {
-    configuration: 'a watcher gets the event of a change before any answer from beyond it',
+    configuration:
+      'a watcher receives the event for a change before any response that reflects the change',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],
   },

@@ -28,7 +28,7 @@ export const coordinationCheckers = checkersOf<Evidence>(
       'no client passes a closed barrier, and the members of a double barrier begin and end together',
     'noticed-changes':
       'a recipe works in any directory, and notices every change that it waits for',
-    'left-behind': 'a client that has ended a recipe, or has given it up, leaves no node behind',
+    'left-behind': 'a client that finishes or abandons a recipe leaves no znode behind',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],
   },

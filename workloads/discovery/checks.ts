@@ -23,7 +23,7 @@ export function discoveryCheckers(promises: RegistryPromises): readonly Checker<
     return [
       {
         name: 'current-lists',
-        promise: 'a list has all providers that live, and none that has left',
+        promise: 'a list contains every live provider, and no provider that has left',
         check: (evidence) =>
           withOperations(evidence, (operations) => [checkCurrentLists(operations)]),
       },

@@ -34,10 +34,10 @@ const names: HoldNames = {
 export const electionCheckers = checkersOf<Evidence>(
   {
     'leader-terms': 'only the client that was recorded last acts as leader',
-    'leader-records': 'a reader gets the leader of that moment',
-    'leader-grants': 'a leader is elected when the one before has ended',
-    'leader-beliefs': 'two clients never believe that they lead, without an excuse',
-    'leader-progress': 'after the heal candidates do not wait in vain while no client leads',
+    'leader-records': 'a read of the leader returns the current leader',
+    'leader-grants': 'a leader is elected only after the previous term has ended',
+    'leader-beliefs': 'two clients never both believe that they lead, unless a fault explains it',
+    'leader-progress': 'after the faults end, a waiting candidate is elected if no client leads',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],
   },

@@ -113,7 +113,7 @@ function* actLate(op: PlanOperation, { memory }: OperationContext): Program<Oper
 /** Clients elect a leader, which acts by fenced writes. */
 export const election: Workload = {
   name: 'election',
-  title: 'Leader election: recorded leaders act by writes that are fenced in ZooKeeper itself',
+  title: 'Leader election, in which leaders make writes that ZooKeeper itself fences',
   system: zookeeper,
   plan: (params) => ({
     clients: planClients(params, { paceMs: GAP_MS, gapMs: GAP_MS }, ({ prng, more, push }) => {

@@ -44,9 +44,9 @@ export const hotStandbyCheckers = checkersOf<Evidence>(
   {
     'edit-log':
       'the shared log has one writer at a time, and keeps every committed edit in its place',
-    fencing: 'a name node that another one has replaced does not stay active without an excuse',
-    'lock-grants': 'a lock is granted when the grants that exclude it have ended',
-    failover: 'after the heal a name node becomes active',
+    fencing: 'a NameNode that was replaced does not stay active, unless a fault explains it',
+    'lock-grants': 'a lock is granted only after all conflicting grants have ended',
+    failover: 'after the faults end, a NameNode becomes active',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],
   },

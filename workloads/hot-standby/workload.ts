@@ -229,7 +229,7 @@ function* finalLog(): Program<OperationResult> {
 export const hotStandby: Workload = {
   name: 'hot-standby',
   title:
-    'NameNodes after Hadoop: one is active, and three journals keep its edits from a deposed one',
+    'Hadoop-style NameNodes: one is active, and three journals reject edits from a deposed NameNode',
   system: zookeeper,
   plan: (params) => ({
     clients: planClients(params, { paceMs: GAP_MS, gapMs: GAP_MS }, drawClient),

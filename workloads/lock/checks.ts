@@ -43,9 +43,10 @@ const names: HoldNames = {
 export const lockCheckers = checkersOf<Evidence>(
   {
     'fenced-store': 'a store outside ZooKeeper never accepts a stale lock token',
-    'lock-grants': 'a lock is granted when the grants that exclude it have ended',
-    'lock-beliefs': 'two clients never believe that they alone hold a lock, without an excuse',
-    'lock-progress': 'after the heal a client that waits for a free lock gets it',
+    'lock-grants': 'a lock is granted only after all conflicting grants have ended',
+    'lock-beliefs':
+      'two clients never both believe that they hold an exclusive lock, unless a fault explains it',
+    'lock-progress': 'after the faults end, a client that waits for a free lock gets it',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],
   },

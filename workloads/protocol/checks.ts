@@ -26,7 +26,7 @@ function auditProblem(
 export const protocolAnswers: Checker<Evidence> = {
   name: 'protocol-answers',
   promise:
-    'rare, wrong and malformed requests get the answers that the protocol and the settings demand',
+    'unusual, invalid and malformed requests get the responses that the protocol and the settings require',
   layer: 'contract',
   check(evidence) {
     const findings = new Findings();

@@ -78,7 +78,7 @@ const system = zookeeperWithRules();
 export const protocol: Workload = {
   name: 'protocol',
   title:
-    'Clients that misbehave: wrong passwords, malformed requests, slow reading, silence, and too much at once',
+    'Misbehaving clients: wrong passwords, malformed requests, slow reads, silence and overload',
   system: { ...system, observers: [...system.observers, { kind: 'checks', goals: visitGoals }] },
   plan(params) {
     const names = Object.keys(visits).filter((name) => visits[name]?.isAlone !== true);

@@ -26,7 +26,7 @@ import { withOperations } from '../shared/checks/with-operations.ts';
 
 export const queueCheckers = checkersOf<Evidence>(
   {
-    queue: 'an item is delivered once, in order, or to a taker that crashed',
+    queue: 'each item is delivered once and in order, unless its consumer crashed',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],
   },

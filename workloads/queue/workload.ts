@@ -47,7 +47,7 @@ function* takeItem(): Program<OperationResult> {
 /** Clients put and take items, which must be delivered once and in order. */
 export const queue: Workload = {
   name: 'queue',
-  title: 'A queue whose items are delivered once, in their order, or to a taker that crashed',
+  title: 'A queue whose items are delivered once and in order, unless the consumer crashes',
   system: zookeeper,
   plan: (params) => ({
     clients: planClients(params, { paceMs: GAP_MS / 2, gapMs: GAP_MS }, (draft) => {

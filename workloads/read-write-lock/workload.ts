@@ -10,7 +10,7 @@ import { fencedLock } from '../lock/fenced-lock.ts';
 /** Readers share a lock on a fenced store, and a writer excludes all others. */
 export const readWriteLock = fencedLock({
   name: 'read-write-lock',
-  title: 'A shared and exclusive lock: its readers load from a fenced store, its writers store',
+  title: 'A read-write lock whose holders read from and write to a fenced store',
   acquisitions: { 'acquire-shared': 'shared', 'acquire-exclusive': 'exclusive' },
   goals: [inSomeRun('two readers held a lock at once', sharedHolds)],
 });

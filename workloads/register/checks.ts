@@ -21,7 +21,7 @@ import { withOperations } from '../shared/checks/with-operations.ts';
 export const registerCheckers = checkersOf<Evidence>(
   {
     linearizability: promises.linearizability,
-    'returned-reads': 'a client returns what its server answered, not an older answer',
+    'returned-reads': "a client returns its server's response, not an older response",
     'final-reads': promises['final-reads'],
   },
   (evidence) => checkRegisterWorkload(evidence),

@@ -31,7 +31,7 @@ import { checkKeptRegistration } from './keep-registered-checks.ts';
 
 export const registrationCheckers = checkersOf<Evidence>(
   {
-    registration: 'a list of providers has those who live at its zxid, and no other',
+    registration: 'a provider list contains exactly the providers that are alive at its zxid',
     'kept-registration':
       'a client that keeps its registration is listed again soon after its node has gone',
     'session-expiry': promises['session-expiry'],

@@ -111,7 +111,7 @@ function* evict(op: PlanOperation): Program<OperationResult> {
 /** Providers register as ephemeral znodes, and consumers watch their list. */
 export const registration: Workload = {
   name: 'registration',
-  title: 'Providers register as ephemeral nodes, and consumers hold the list of them by watches',
+  title: 'Providers register as ephemeral nodes, and consumers track them with watches',
   system: zookeeper,
   plan: (params) => ({
     clients: planClients(params, { paceMs: PACE_MS, gapMs: GAP_MS }, ({ prng, more, push }) => {

@@ -18,7 +18,8 @@ import { withOperations } from '../shared/checks/with-operations.ts';
 
 export const snowflakeCheckers = checkersOf<Evidence>(
   {
-    'snowflake-ids': 'no two makers give the same id, and the ids of one maker grow',
+    'snowflake-ids':
+      'no two generators produce the same id, and the ids of each generator increase',
     segments: 'no number is in two blocks',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],

@@ -91,7 +91,7 @@ function* takeBlock(op: PlanOperation): Program<OperationResult> {
 /** Clients make unique ids from leased worker numbers or from blocks of a counter. */
 export const snowflake: Workload = {
   name: 'snowflake',
-  title: 'Ids that clients make by themselves, with leased worker numbers or from blocks',
+  title: 'Ids that clients generate locally, from leased worker numbers or reserved blocks',
   system: zookeeper,
   plan: (params) => ({
     clients: planClients(params, { paceMs: PACE_MS, gapMs: GAP_MS }, ({ prng, more, push }) => {

@@ -9,7 +9,7 @@ import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 
 const returnedErrors: Checker<Evidence> = {
   name: 'returned-errors',
-  promise: 'a client throws the error that a server has answered, also for a multi',
+  promise: 'a client throws the error that the server returned, including for a multi',
   layer: 'contract',
   check: ({ history, sessions = [] }) =>
     [checkReturnedErrors(history, sessions)].filter(({ looked }) => looked > 0),
@@ -20,7 +20,7 @@ const storedFindings = ['wrong', 'answered', 'missed'];
 
 const alone: Checker<Evidence> = {
   name: 'alone',
-  promise: 'in a stored run with a journal of version 1, no client has noted a wrong answer',
+  promise: 'in a stored run with a version 1 journal, no client recorded a wrong response',
   check({ history }) {
     const findings = new Findings();
     for (const entry of history) {
@@ -43,7 +43,7 @@ const alone: Checker<Evidence> = {
 
 const sessionExpiry: Checker<Evidence> = {
   name: 'session-expiry',
-  promise: 'a session ends with its client, where a leader has the quiet for it',
+  promise: 'the session of a dead client expires if a leader is stable for long enough',
   layer: 'contract',
   check: (evidence) => [checkSessionExpiry(evidence)],
 };

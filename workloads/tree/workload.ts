@@ -366,7 +366,7 @@ export function treeWorkload(awaitMs = 400, watchers = 0, hasLargeValues = false
   return {
     name: 'tree',
     title:
-      'Everything that a client can ask, many requests at once, judged by the contract of ZooKeeper',
+      "All request types, with many concurrent requests, checked against ZooKeeper's guarantees",
     system: zookeeper,
     plan: (params) => {
       const clients = Array.from({ length: params.concurrency }, (_, id) =>

@@ -36,7 +36,7 @@ function* next(op: PlanOperation): Program<OperationResult> {
 /** Clients draw ids from sequential znodes, which must be unique and grow. */
 export const uniqueIds: Workload = {
   name: 'unique-ids',
-  title: 'Unique and growing ids from sequential nodes',
+  title: 'Unique, increasing ids from sequential nodes',
   system: zookeeper,
   plan: (params) => ({
     clients: planClients(params, { paceMs: GAP_MS / 2, gapMs: GAP_MS }, ({ prng, more, push }) => {

@@ -20,19 +20,19 @@ export type Act = (
 /** Adds the options that choose where and how a command reports. */
 export function output(command: Command): Command {
   return command
-    .option('--out <directory>', 'where runs are stored', DEFAULT_STORE)
+    .option('--out <directory>', 'directory in which runs are stored', DEFAULT_STORE)
     .option('--json', 'print one line of JSON at the end')
     .option('--quiet', 'print only errors');
 }
 
 export const shrinkBudgetOption = [
   '--shrink-budget <duration>',
-  'time for shrinking the first simulated failure of each property, or 0; default: 15s or four times the length of a single run, 5s with --fail-fast, and 0 for a single run without a test file',
+  'time limit for shrinking the first simulated failure of each property; 0 disables shrinking; default: 15s, or four times the length of a single run; 5s with --fail-fast; 0 for a single run without a test file',
 ] as const;
 
 const verboseOption = [
   '--verbose',
-  'also print the details that are otherwise left to the report',
+  'also print details that normally appear only in the report',
 ] as const;
 
 /** Adds the options that say what a command with many runs does about failures, and how much it prints. */
@@ -50,18 +50,18 @@ export function takingSeed(command: Command, stored: string): Command {
     .option(...verboseOption)
     .argument(
       '[run]',
-      `the seed of a run, with the options that its failure printed; ${stored}`,
+      `a seed, followed by the options that were printed with the failure; ${stored}`,
       LATEST,
     )
-    .argument('[file...]', 'the test file, or with a seed the arguments of a Maelstrom node');
+    .argument('[file...]', 'the test file or, after a seed, the arguments of a Maelstrom node');
 }
 
 export const redisOption = [
   '--redis <url>',
-  'redis://…; default: the variable REDIS_URL, or this host',
+  'URL of the Redis server that holds the queue; default: $REDIS_URL, or localhost',
 ] as const;
 
 export const trustOption = [
   '--trust',
-  'run the commands and files of a plan from elsewhere without asking',
+  'run the commands and files of a plan from another machine without asking for confirmation',
 ] as const;

@@ -8,16 +8,16 @@ export const timingOptions = {
   failoverTime: {
     flags: '--failover-time <duration>',
     about:
-      'with a test file: longest time until another node leads, or never; some faults wait up to twice as long; default: 45s',
+      'for a test file: longest time to elect a new leader, or "never"; some faults wait up to twice as long; default: 45s',
   },
   faultLength: {
     flags: '--fault-length <duration>',
-    about: 'length of every fault, without waiting for a failover; default: random',
+    about: 'length of every fault; faults then do not wait for a failover; default: random',
   },
   nemesisInterval: {
     flags: '--nemesis-interval <duration>',
     about:
-      'mean time between faults, and without --fault-length their mean length; default: random',
+      'average time between faults; without --fault-length, also their average length; default: random',
   },
 };
 

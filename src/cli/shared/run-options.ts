@@ -53,12 +53,12 @@ const systemNames = ['umpire', 'apache', 'mixed'] as const satisfies SystemName[
 export const runOptions = {
   world: {
     flags: '--world <name>',
-    about: `${worldNames.join(', ')}; default: simulation for Umpire's server (the main job adds real servers), namespace for Apache's; for a test file container if its nodes need Docker, else namespace where possible, else process`,
+    about: `${worldNames.join(', ')}; default: simulation for Umpire's server (the main job also uses real servers), and namespace for Apache ZooKeeper`,
     parse: (text) => ({ world: oneOf(worldNames, text, '--world') }),
   },
   workload: {
     flags: '--workload <names>',
-    about: `several with commas: those of the test file, or ${nameable.join(', ')}; default: all`,
+    about: `comma-separated workloads, from the test file or from ${nameable.join(', ')}; default: all`,
     parse: (text) => ({
       workloads: parseNames(text, '--workload', nameable),
       areWorkloadsRequired: true,
@@ -67,7 +67,7 @@ export const runOptions = {
   nemesis: {
     flags: '--nemesis <names>',
     about:
-      'such as kill,partition; see list; default: the script of the workload, or all except those that run only on request',
+      "faults to inject, such as kill,partition; see `umpire list nemeses`; default: the workload's script, or all faults except the opt-in ones",
     parse(text, kinds) {
       const { names, named } = resolveNemesis(text, kinds);
       return { nemesis: names, namedFaults: named, isNemesisChosen: true };
@@ -76,63 +76,63 @@ export const runOptions = {
   without: {
     flags: '--without <names>',
     about:
-      'for a test file: faults or families to leave out, also of a script, such as kill-all,db-kill',
+      'for a test file: faults or fault families to skip, even in a script, such as kill-all,db-kill',
   },
   nodes: {
     flags: '--nodes <count>',
-    about: 'servers of the cluster; default: 3, or random with many simulated runs',
+    about: 'number of servers; default: 3, or random for many simulated runs',
     parse: (text) => ({ nodes: parseCount(text, '--nodes', 1, 9) }),
   },
   observers: {
     flags: '--observers <count>',
-    about: 'so many of the nodes do not vote; needs --nodes',
+    about: 'how many of the nodes are non-voting observers; requires --nodes',
     parse: (text) => ({ observers: parseCount(text, '--observers', 0, 7) }),
   },
   settings: {
     flags: '--settings <kind>',
     about:
-      'usual (default); or rare: by chance, simulated ensembles have read-only mode, local sessions, short epochs and observers behind followers, and their members change',
+      'usual (default) or rare; with rare, simulated ensembles randomly use read-only mode, local sessions, short epochs, observers that connect through followers, and membership changes',
     parse: (text) => ({ hasRareSettings: oneOf(['usual', 'rare'], text, '--settings') === 'rare' }),
   },
   seed: {
     flags: '--seed <hex>',
     about:
-      'hex digits, or random; default: random, but the first short main job takes its seed from the sources',
+      'seed in hexadecimal, or "random"; default: random, except that the first short main job derives its seed from the source code',
     isOfDefaultJob: true,
     parse: (text) => ({ seed: parseSeed(text) }),
   },
   budget: {
     flags: '--budget <duration>',
-    about: 'go on with new seeds for so long, such as 10m',
+    about: 'keep starting runs with new seeds for this long, such as 10m',
     isOfDefaultJob: true,
     parse: (text) => ({ budgetMs: parseDuration(text, '--budget') }),
   },
   runs: {
     flags: '--runs <count>',
-    about: 'exactly so many runs, in place of a budget',
+    about: 'exact number of runs, instead of --budget',
     parse: (text) => ({ maxRuns: parseCount(text, '--runs', 1, 10_000_000) }),
   },
   shard: {
     flags: '--shard <i/n>',
     about:
-      'only part i of n of the simulated runs; index/n: of a Kubernetes indexed Job; see merge',
+      'run only shard i of n of the simulated runs; write index/n in a Kubernetes indexed Job; see `umpire merge`',
     parse: (text) => ({ shard: parseShard(text, process.env) }),
   },
   twice: {
     flags: '--twice <percent>',
-    about: 'share of the simulated runs that run again, to compare their traces; default: 5',
+    about: 'percentage of simulated runs that are repeated to check determinism; default: 5',
     parse: (text) => ({ twicePerMille: parsePercent(text, '--twice') }),
   },
   timeLimit: {
     flags: '--time-limit <duration>',
     about:
-      'length of the workload phase of one run, without waits for the system; default: 90s for a test file with the default faults, else 10s, or random with many simulated runs',
+      "length of one run's workload, not counting waits for the system to recover; default: 90s for a test file with the default faults, otherwise 10s, or random for many simulated runs",
     isOfDefaultJob: true,
     parse: (text) => ({ timeLimitMs: parseDuration(text, '--time-limit') }),
   },
   concurrency: {
     flags: '--concurrency <count>',
-    about: `clients; default: ${DEFAULT_CONCURRENCY}`,
+    about: `number of clients; default: ${DEFAULT_CONCURRENCY}`,
     isOfDefaultJob: true,
     parse: (text) => ({ concurrency: parseCount(text, '--concurrency', 1, 200) }),
   },
@@ -140,7 +140,7 @@ export const runOptions = {
   ...timingOptions,
   system: {
     flags: '--system <name>',
-    about: `what is tested: ${systemNames.join(', ')}; default of run: umpire`,
+    about: `servers to test: ${systemNames.join(', ')}; default: umpire`,
     parse(text) {
       const system = oneOf(systemNames, text, '--system');
       // Plans for our own servers name no system.
@@ -149,12 +149,13 @@ export const runOptions = {
   },
   jars: {
     flags: '--jars <directory>',
-    about: "Apache's servers: an unpacked distribution from 3.5 on; default: Debian's package",
+    about:
+      'unpacked Apache ZooKeeper distribution, version 3.5 or later; default: the Debian package',
     parse: (text) => ({ systemFolder: resolve(text) }),
   },
   zoo: {
     flags: '--zoo <ids>',
-    about: 'bugs to plant in a copy of the sources; see list',
+    about: 'known bugs to plant in a copy of the source code; see `umpire list zoo`',
     parse: (text) => ({ zoo: text.split(',').filter((id) => id !== '') }),
   },
 } satisfies Record<string, RunOption>;
@@ -166,16 +167,16 @@ export const runFlags = {
   job: {
     flags: '--job',
     about:
-      'the short main job, also with --zoo or --nemesis; with --world only its part in that world',
+      'run the short main job, even with --zoo or --nemesis; with --world, run only the part for that world',
   },
   full: {
     flags: '--full',
-    about: 'the main job with all its runs, about three times as long as the short job',
+    about: 'run the full main job, which takes about three times as long as the short job',
   },
   fromModel: {
     flags: '--from-model',
     about:
-      'only the plans and patterns from the ZAB, Paxos, CAP and quorum models, all of them; --runs sets the number of walks of ZAB',
+      'run all scenarios generated from the ZAB, Paxos, CAP and quorum models, and nothing else; --runs sets the number of random ZAB walks',
   },
 };
 
@@ -291,7 +292,7 @@ function checkSettings({ hasRareSettings, world, system }: AskedRun): void {
   throw new UsageError({
     code: 'settings-not-here',
     what: `--settings rare is not possible with real servers.`,
-    why: 'Some of these settings, and changes of the members, exist only in simulation.',
+    why: 'Some of these settings, and membership changes, exist only in simulation.',
     next: system === undefined ? 'Use --world simulation.' : 'Leave out --settings.',
   });
 }
@@ -306,9 +307,9 @@ export function checkShard(
     world !== 'simulation'
       ? 'runs in simulation. Other runs cannot be split.'
       : !isSeedGiven(seed)
-        ? 'runs that all shards draw from one seed. Add the same --seed to each, in hex digits.'
+        ? 'the same seed in all shards. Add the same --seed to each, in hex digits.'
         : budgetMs !== undefined
-          ? 'a fixed number of runs. Use --runs in place of --budget.'
+          ? 'a fixed number of runs. Use --runs instead of --budget.'
           : workloads.length === 1 && maxRuns === undefined
             ? `more than one run. Add ${runsFlag}.`
             : shard !== undefined && maxRuns !== undefined && shard.index >= maxRuns

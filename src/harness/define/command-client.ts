@@ -46,7 +46,7 @@ export class ClientProcess implements CommandClient {
   ): Promise<ClientProcess> {
     const client = new ClientProcess(command, site);
     const silence = new Error(
-      `the client did not answer "open" within ${OPEN_MS / 1000} s: print {"type":"ok"} on one line, and flush the output`,
+      `the client did not respond to "open" within ${OPEN_MS / 1000} s: print {"type":"ok"} on one line, and flush the output`,
     );
     const limit = setTimeout(() => {
       if (site.isOfSetup) site.problem(silence.message);
@@ -104,13 +104,14 @@ export class ClientProcess implements CommandClient {
       return;
     }
     const answer = fieldsOfLine(line);
-    const why = this.#waiting.length === 0 ? 'no request waits for an answer' : whyNoAnswer(answer);
+    const why =
+      this.#waiting.length === 0 ? 'no request is waiting for a response' : whyNoAnswer(answer);
     if (why === undefined) {
       this.#waiting.shift()?.(answer as LogFields);
       return;
     }
     // Later answers could belong to other requests, so the run must not be judged.
-    const text = `the client printed ${shortened(line, 200)}, but ${why}. Print one answer for each request, and log to the standard error`;
+    const text = `the client printed ${shortened(line, 200)}, but ${why}. Print one response for each request, and write logs to standard error`;
     this.#site.problem(text);
     this.#fail(Object.assign(new TypeError('its client broke the protocol'), { stack: '' }));
   }
@@ -130,11 +131,12 @@ function whyNoAnswer(answer: LogFields | undefined): string | undefined {
   if (answer === undefined) return 'that is not JSON on one line';
   if (!['ok', 'fail', 'info'].includes(answer.type as string))
     return 'its "type" is not ok, fail or info';
-  if (answer.type === 'ok' && answer.error) return 'an answer with "error" is fail or info';
+  if (answer.type === 'ok' && answer.error)
+    return 'a response with "error" must have the type fail or info';
   const other = Object.keys(answer).find(
     (name) => !['type', 'value', 'error', 'f', 'key', 'node', 'nodes', 'uses'].includes(name),
   );
   return other === undefined
     ? undefined
-    : `an answer has "value" or "error", and no ${JSON.stringify(other)}`;
+    : `a response may have "value" or "error", but not ${JSON.stringify(other)}`;
 }

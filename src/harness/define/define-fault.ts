@@ -212,7 +212,7 @@ function stepsOf(definition: FaultDefinition, strike: Strike, world: World): Fau
       yield* awaitNodes(world, nodes, timeoutMs);
       // With a heal, its verification shows that `verify` can be false.
       if (steps.heal !== undefined) return;
-      const late = (): string => 'verify() did not answer before start()';
+      const late = (): string => 'verify() did not return before start()';
       const doubt = yield* withinLimit(world, timeoutMs, verifyBefore(), late);
       if (doubt === undefined) return;
       steps.isMissed = true;

@@ -60,19 +60,19 @@ import { faultsOfUsed, withAccess } from './uses.ts';
 
 /** One node of a system under test, with its address and its ports. */
 export interface Node<Port extends string = string> {
-  /** Counted from 1. */
+  /** The number of the node, starting at 1. */
   readonly id: number;
   readonly host: string;
-  /** Numbers of its ports, by their names. */
+  /** The node's port numbers, by the names in the system's `ports`. */
   readonly ports: Readonly<Record<Port, number>>;
   /**
-   * `host:port` by which the node that is being started has to dial this one. It differs from `host` and `ports` only
-   * where links are cut by proxies; see `linkProbe`.
+   * For each port, the `host:port` that the node being started must use to connect to this node. It differs from `host` and `ports` only if
+   * Umpire uses proxies to inject partitions; see `linkProbe`.
    */
   readonly dial: Readonly<Record<Port, string>>;
 }
 
-/** `equal`: it serves, and no node leads. */
+/** The role of a node that is serving. Use `equal` in a system that has no leader. */
 export type Role = 'leader' | 'follower' | 'equal';
 
 /** The role of a node in a group that has a leader of its own, such as a shard. The name must stay the same after a failover. */
@@ -83,130 +83,146 @@ export interface GroupRole {
 
 /** The argument of `defineSystem`. */
 export interface SystemDefinition<Client, Port extends string = string, Uses = object> {
-  /** For reports and the names of run directories. */
+  /** The name of the system in reports and in the names of run directories. */
   readonly name: string;
   /**
-   * TCP ports of a node, by name; the clients' port first. They are these very numbers where every node has an address
-   * of its own, and free ones where all nodes share the loopback address.
+   * The TCP ports of a node by name, with the client port first. If every node has its own IP address, the nodes use exactly these numbers.
+   * If the nodes share the loopback address, Umpire assigns free ports instead, so read the numbers from `node.ports`.
    */
   readonly ports: Readonly<Record<Port, number>>;
   /**
-   * How a node runs: it stays in the foreground and may start further processes. Called once for each node; after a
-   * kill the same command runs again in the same directory. A function that reads `start` is called for each start.
+   * Returns the command and files that run a node. The program must stay in the foreground, and may start child processes. Umpire calls
+   * this function once for each node, and after a kill runs the same command again in the same directory. If the function reads `start`,
+   * Umpire calls it again for every restart.
    */
   program(self: Node<Port>, all: readonly Node<Port>[], start: NodeStart & Uses): NodeProgram;
-  /** For nodes that take no clients or no faults, such as an arbiter or a proxy. `id` counts from 1 to `nodes`. */
+  /** Excludes a node, such as an arbiter or a proxy, from clients, faults or progress checks. `id` runs from 1 to `nodes`. */
   kind?(id: number, nodes: number): NodeKind | undefined;
-  /** A Docker image that the engine has. The nodes then run in containers, and an empty `command` is that of the image. */
+  /**
+   * Runs the nodes in containers of this Docker image, which must already be pulled or built. If `program` returns an empty `command`, the
+   * image's own command runs.
+   */
   readonly image?: string;
   /**
-   * Services that the nodes depend on, from `umpire/services`. They start first, and their faults are drawn too. The last
-   * argument of `program` and `open` has the node's access to each, under the same name.
+   * Services from `umpire/services` that the nodes depend on, such as `{ db: postgres() }`. Umpire starts them before the nodes, and
+   * injects faults into them too. The last argument of `program` and `open` has each service's address under the same name.
    */
   readonly uses?: { readonly [Name in keyof Uses]: UsedService<Uses[Name]> };
-  /** Checks throughout a run that `role` never shows two leaders. Default: true if the system has `uses`. */
+  /** Reports a violation if `role` ever shows two leaders at the same time. Default: true if the system has `uses` and `role`. */
   readonly singleLeader?: boolean;
   /**
-   * A node that exits by itself is always restarted. With `true` that exit is no violation, and a pass counts the crashes. A node that
-   * crashes in a loop is still a violation. Default: false.
+   * Allows nodes to crash. Umpire always restarts a node that exits by itself, and normally reports the exit as a violation. With `true`,
+   * crashes are only counted, but a crash loop is still a violation. Default: false.
    */
   readonly mayCrash?: boolean;
-  /** Results of `defineFault`. They are drawn beside the built-in faults, and a script can name them. */
+  /** Custom faults from `defineFault`. Umpire injects them along with the built-in faults, and a `script` can name them. */
   readonly faults?: readonly FaultKind[];
   /**
-   * The role that a node has now. If it returns undefined, throws, or takes longer than two seconds, the node does not
-   * serve. Without this function a node is equal to the others as soon as its first port accepts connections. A node in
-   * several groups returns a list.
+   * Returns the node's current role, or a list of roles if the node is in several groups. The node counts as not serving if this function
+   * returns `undefined`, throws, or takes longer than two seconds. Default: a node is `equal` as soon as its first port accepts
+   * connections.
    */
   role?(
     node: Node<Port>,
     all: readonly Node<Port>[],
   ): Promise<Role | GroupRole | readonly GroupRole[] | undefined>;
   /**
-   * The longest time from the loss of a leader until another node leads. Some faults wait for that, for at most twice this
-   * time, by default for 90 seconds. Without leaders, some faults last this long. `never`: the leader is fixed.
+   * The longest time, in milliseconds, from the loss of a leader until another node leads. Some faults wait for the new leader, for up to
+   * twice this time. In a system without leaders, setting this option makes some faults last this long. Use `never` if the leader is fixed.
+   * Default: 45,000.
    */
   readonly failoverMs?: number | 'never';
-  /** Forms the cluster. It runs once, when each node accepts connections at one of its ports, and before `role` is asked. */
+  /** Forms the cluster. It runs once, after every node accepts connections on one of its ports and before the first call of `role`. */
   bootstrap?(all: readonly Node<Port>[], used: Uses): unknown;
-  /** True once all nodes agree on who serves. Asked after the start and after the faults, until it is true. */
+  /**
+   * An extra readiness condition for the whole cluster, such as that all nodes agree on who is serving. Umpire polls it after startup and
+   * after the faults, until it returns true.
+   */
   isReady?(all: readonly Node<Port>[]): Promise<boolean>;
-  /** Connects one client. Each client belongs to one node. Without `open`, clients send HTTP requests to the first port. */
+  /** Connects one client to its node. Default: an HTTP client that sends requests to the node's first port. */
   open(node: Node<Port>, all: readonly Node<Port>[], used: Uses): Client | Promise<Client>;
+  /** Closes a client that `open` returned. */
   close?(client: Client): unknown;
   /**
-   * True for errors after which the operation certainly did not happen. After any other error, and after a timeout, it
-   * may have happened.
+   * Returns true for errors after which the operation certainly had no effect. After any other error or a timeout, the checkers assume that
+   * the operation may have taken effect.
    */
   isRefusal?(error: unknown): boolean;
   /**
-   * What a power loss may do to unflushed changes below `data`. `ordered`, the default, is close to a journaling file
-   * system. `strict` keeps only what was flushed explicitly, so each new name needs a flush of its directory. With
-   * either value, a run on real nodes is not exercised if no node has written there before a power loss.
+   * What a power loss can do to unflushed changes in the node's `data` directory. `ordered`, the default, behaves much like a journaling
+   * file system. `strict` keeps only what was explicitly flushed, so a new file also needs a flush of its directory. With either value, a
+   * run on real nodes is not exercised if no node wrote to `data` before a power loss.
    */
   readonly disk?: 'ordered' | 'strict';
-  /** Files that simulated programs get in the place of modules, by the names that they import. Paths start at the test file. */
+  /** Replaces imported modules in the simulation, as in `{ bcrypt: './fake-bcrypt.mjs' }`. Paths are relative to the test file. */
   readonly simulatedModules?: Readonly<Record<string, string | URL>> | undefined;
-  /** The node's wall clock, in milliseconds since 1970. Without it clocks are left alone. */
+  /**
+   * Reads the node's wall clock, in milliseconds since 1970. Umpire uses it to verify clock faults, so without it real nodes get no clock
+   * faults.
+   */
   clock?(node: Node<Port>): Promise<number>;
   /**
-   * Allows partitions where all nodes share the loopback address: a text that makes a node close a connection to this
-   * port. Nodes must dial each other by `dial`, then.
+   * Enables partitions in the `process` world, where all nodes share the loopback address. To verify a partition, Umpire sends `text` to
+   * `port`, so choose a text that makes the node close the connection. The nodes must connect to each other through the addresses in
+   * `dial`.
    */
   readonly linkProbe?: { readonly port: Port; readonly text: string };
 }
 
-/** `compose` and `nodes` take the place of `program`. */
+/** Options for a system that a Compose file describes. Use `compose` and `nodes` instead of `program`. */
 export interface ComposeDefinition<Port extends string = string> {
-  /** The path of a Compose file, from the test file. */
+  /** The path of the Compose file, relative to the test file. */
   readonly compose: string;
-  /** The services that are nodes, in the order of their ids. Each replica is a node. The others get the faults of `uses`, if a node dials them. */
+  /**
+   * The Compose services that are nodes, in the order of their ids. Each replica is one node. Any other service that a node connects to
+   * gets the same faults as a service in `uses`.
+   */
   readonly nodes: readonly string[];
-  /** Default: `compose`. */
+  /** The name of the system in reports. Default: `compose`. */
   readonly name?: string;
-  /** Ports inside the containers. Default: `client` is the first one that each service publishes or exposes. */
+  /** The ports inside the containers, by name. Default: `client`, which is the first port that each service publishes or exposes. */
   readonly ports?: Readonly<Record<Port, number>>;
 }
 
-/** The argument of a module's `start`: its node, all nodes, and the access to each service, as in `ModuleStart<{ db: ServiceAccess }>`. */
+/** The argument of a module's `start`: the node, all nodes, and the address of each service, as in `ModuleStart<{ db: ServiceAccess }>`. */
 export type ModuleStart<Uses = object, Port extends string = string> = Node<Port> & {
   readonly nodes: readonly Node<Port>[];
 } & Uses;
 
-/** `module` takes the place of `program` and `open`. */
+/** Options for a system whose nodes each load a module. Use `module` instead of `program` and `open`. */
 export interface ModuleDefinition<Port extends string = string, Uses = object, Exports = unknown> {
   /**
-   * The path of a JavaScript or TypeScript module, from the test file. Each node loads it, and awaits its export
-   * `start({ id, host, ports, dial, nodes, ...uses })` if there is one. The other exported functions, and the methods of its
-   * default export, are the operations. They get `(value, key)`.
+   * The path of a JavaScript or TypeScript module, relative to the test file. Each node loads the module and, if it exports `start`, awaits
+   * `start({ id, host, ports, dial, nodes, ...uses })`. The other exported functions and the methods of the default export are the
+   * operations, which are called with `(value, key)`.
    */
   readonly module: TypedModule<Exports>;
-  /** Default: the name of the module's file. */
+  /** The name of the system in reports. Default: the module's file name. */
   readonly name?: string;
-  /** Only nodes that dial each other need ports. */
+  /** The TCP ports of a node by name. They are needed only if the nodes connect to each other. */
   readonly ports?: Readonly<Record<Port, number>>;
-  /** Variables beside those of the harness. A function gets the argument of `start`, so it can pass on the address of a service. */
+  /** Extra environment variables. A function receives the same argument as `start`, so it can pass on the address of a service. */
   readonly environment?: Variables | ((node: ModuleStart<Uses, Port>) => Variables);
-  /** As in other systems. `node.invoke({ f })` calls a function of the module. */
+  /** Returns the node's current role, like `role` of `SystemDefinition`. Use `node.invoke({ f })` to call a function of the module. */
   role?(
     node: Node<Port> & CommandClient,
     all: readonly Node<Port>[],
   ): Promise<Role | GroupRole | readonly GroupRole[] | undefined>;
 }
 
-/** `command` takes the place of `program`. */
+/** Options for an application that a command starts. Use `command` instead of `program`. */
 export interface CommandDefinition<Port extends string = string, Uses = object> {
   /**
-   * A line of shell, or a program with its arguments. Each node runs it in the folder of the test file, with the variables `PORT` and
-   * `HOST`. The first PostgreSQL server of `uses` is in `DATABASE_URL`, and the first Redis server in `REDIS_URL`.
-   * Their replicas are in `DATABASE_READ_URL` and `REDIS_READ_URL`.
+   * A shell command, or an array with a program and its arguments. Each node runs it in the folder of the test file, with the environment
+   * variables `PORT` and `HOST`. `DATABASE_URL` points to the first PostgreSQL server in `uses`, and `REDIS_URL` to the first Redis server.
+   * `DATABASE_READ_URL` and `REDIS_READ_URL` point to their replicas.
    */
   readonly command: string | readonly string[];
-  /** Default: `app`. */
+  /** The name of the system in reports. Default: `app`. */
   readonly name?: string;
-  /** The first port is in `PORT`. Default: `{ http: 3000 }`. */
+  /** The TCP ports of a node by name. The first port is passed in `PORT`. Default: `{ http: 3000 }`. */
   readonly ports?: Readonly<Record<Port, number>>;
-  /** Further variables. A function gets the node, and its access to each service. */
+  /** Extra environment variables. A function receives the node and the address of each service. */
   readonly environment?: Variables | ((node: ModuleStart<Uses, Port>) => Variables);
 }
 
@@ -286,7 +302,7 @@ export function defineSystem<
 >(
   definition: SystemDefinition<Client, Port, Uses> & Observed<Member, Own>,
 ): DefinedSystem<Client, FaultsOf<Uses, Member, Own>>;
-/** The same for an HTTP service, which needs no `open`. */
+/** Describes an HTTP service. It needs no `open`, because Umpire provides the HTTP client. */
 export function defineSystem<
   const Port extends string = 'http',
   Uses = object,
@@ -298,7 +314,7 @@ export function defineSystem<
     readonly client?: never;
   } & Observed<Member, Own>,
 ): DefinedSystem<HttpClient, FaultsOf<Uses, Member, Own>>;
-/** The same for nodes that are a module, whose exported functions are the operations. */
+/** Describes a system whose nodes each load a module. The exported functions of the module are the operations. */
 export function defineSystem<
   const Port extends string = never,
   Uses = object,
@@ -313,7 +329,7 @@ export function defineSystem<
   unknown extends Exports ? CommandClient : ModuleClient<Exports>,
   FaultsOf<Uses, Member, Own>
 >;
-/** The same for the services of a Compose file, and for a `client` that is a program in any language. */
+/** Describes a system from a Compose file, or a system whose `client` is a program in any language. */
 export function defineSystem<
   Client = CommandClient,
   const Port extends string = 'client',

@@ -60,7 +60,7 @@ import { watchCalls } from './partly-done.ts';
 import { checkMilliseconds, refuseUnknownMembers, requireMembers } from './required-members.ts';
 import { judgeBothWays, staysVoid } from './void-answers.ts';
 
-/** Judges the operations of a run, such as `checkSetFull`. */
+/** A function that checks the operations of a run, such as `checkSetFull`. */
 export type CheckOperations = (
   operations: readonly Operation[],
 ) => CheckResult | readonly CheckResult[];
@@ -88,78 +88,92 @@ export interface WorkloadDefinition<
   Final extends Draft,
   Named extends string = string,
 > {
+  /** The name of the workload in reports and for `--workload`. */
   readonly name: string;
   /** Prepares the data before the first operation. If it fails, it runs again on the next node, so it must be repeatable. */
   setup?(client: Client): unknown;
   /**
-   * One operation of a client. It may only depend on its arguments. `id` is a number that no other operation of the
-   * run has, so that written values can be told apart.
+   * Generates a client's next operation. It must depend only on its arguments, so that a seed always gives the same operations. `id` is
+   * unique within the run, so you can use it as a value to tell writes apart.
    */
   draw(random: Prng, id: number, client: DrawnClient): Drawn;
   /**
-   * Milliseconds that a client waits between two operations, on average. Default: 20. With 0 a client does up to 1000
-   * operations a second for the whole run, and more only in its first seconds.
+   * The average pause between two operations of a client, in milliseconds. With 0, a client sustains up to 1,000 operations per second, and
+   * exceeds that rate only in the first seconds of the run. Default: 20.
    */
   readonly pauseMs?: number;
-  /** Operations that run at the end on each node in turn, when all faults are over. */
+  /** Operations that run on each node in turn after all faults have ended, such as `[{ f: 'read' }]`. */
   readonly final?: readonly Final[];
   /**
-   * Milliseconds without progress after which a missing write counts as lost. If all final operations only read, they
-   * are tried until the nodes agree and `check` accepts their answers. Default: 60,000, or `progressMs` if that is longer. Other
-   * final operations wait for the whole time if it is set. A model allows no lag, so there the default is 0.
+   * How long to wait for a missing write at the end of the run, in milliseconds without progress. After that, the write counts as lost. If
+   * all final operations are reads, Umpire retries them until the nodes agree and `check` accepts the results. If they are not, and you set
+   * this option, Umpire waits for the whole time before it runs them. Default: 60,000, or `progressMs` if that is longer. If `check` has
+   * only models, the default is 0, because a model allows no lag.
    */
   readonly catchUpMs?: number;
   /**
-   * For systems whose nodes need not agree. It takes the place of `catchUpMs`: the final reads are tried until
-   * `check` accepts their answers, or the system has made no progress for so many milliseconds.
+   * Use this instead of `catchUpMs` if the nodes need not agree. Umpire retries the final reads until `check` accepts the results, or until
+   * the system has made no progress for this many milliseconds.
    */
   readonly settleMs?: number;
-  /** Milliseconds after which an operation, also a final one, counts as unanswered. Default: 5000. */
+  /**
+   * How long Umpire waits for one operation, including a final operation, in milliseconds. An operation that times out is recorded as "may
+   * have happened". Default: 5,000.
+   */
   readonly timeoutMs?: number;
   /**
-   * While no fault is open, a node has to answer, also to each operation that it has served, and a call has to end within so many milliseconds. Default: 60,000, or more for a
-   * long `timeoutMs` or `failoverMs`. `never` turns this check off.
+   * How long a node may be unresponsive while no fault is active, in milliseconds. The limit also applies to each kind of operation that
+   * the node has served before, and to each single call. `never` turns off the progress checks. Default: 60,000, or more if `timeoutMs`,
+   * `callLimitMs` or `failoverMs` is long.
    */
   readonly progressMs?: number | 'never';
   /**
-   * Once `role` shows a new leader, the other nodes have to answer within so many milliseconds, while the old one is still paused or
-   * cut off. Default: `progressMs`, if more than two nodes take faults. `never`: the system may wait for the old leader.
+   * How long the other nodes may be unresponsive after `role` shows a new leader, while the old leader is still paused or cut off, in
+   * milliseconds. Use `never` if the system may wait for the old leader. Default: `progressMs` if more than two nodes get faults, otherwise
+   * `never`.
    */
   readonly failoverProgressMs?: number | 'never';
   /**
-   * The program ends each call within so many milliseconds, with an answer or an error, whatever its connections do. The default run
-   * then has connections that go silent for good. Pauses and busy hosts make calls late, so a call counts as endless only after `progressMs`.
+   * The timeout that your own code promises for each call, in milliseconds: the call returns or throws within this time, whatever happens
+   * to its connections. Setting it adds a fault to the default run, in which connections stop responding forever. Because pauses and busy
+   * hosts delay calls, Umpire reports a hanging call only after `progressMs`.
    */
   readonly callLimitMs?: number;
   /**
-   * The operations whose calls need not end, such as a wait for a message that may be lost. Default: none. If `timeoutMs` is below
-   * 5000, the workload expects such losses, and the default is all.
+   * The names of operations that are allowed to wait forever, such as waiting for a message that may be lost. Default: none. If `timeoutMs`
+   * is below 5,000 and `callLimitMs` is not set, Umpire assumes that the workload expects such losses, and the default is all operations.
    */
   readonly mayHang?: readonly string[];
-  /** Messages of `sometimes` and `reachable` in the programs. The verdict is `not-exercised` if no run reaches one of them. */
+  /** Messages of `sometimes` and `reachable` assertions that some run must reach. Otherwise the verdict is `not-exercised`. */
   readonly mustReach?: readonly string[];
   /**
-   * The run is not exercised if fewer than this share of the operations succeed while no fault is active. Lower it if the system
-   * refuses nearly all of them by design, as a contended lock does. Default: 5.
+   * The percentage of operations that must succeed while no fault is active. Below it, the verdict is `not-exercised`. Lower it if the
+   * system rejects nearly all operations by design, as a contended lock does. Default: 5.
    */
   readonly minSuccessPercent?: number;
-  /** In a burst, a client begins so many operations at once. Use it only if they are independent of each other. Default: 1. */
+  /** How many operations a client starts at once in a burst, up to 100. The operations must be independent of each other. Default: 1. */
   readonly pipeline?: number;
   /**
-   * What a function returns is the answer of a successful operation. If it returns undefined, the answer is the value
-   * that was drawn, but a read such as `get` has none. What its errors mean is defined by `isRefusal` of the system.
+   * The functions that perform the operations, by name. The return value is recorded as the operation's result. If a function returns
+   * `undefined`, the result is the value that `draw` generated, except that a read such as `get` then has no result. If a function throws,
+   * the system's `isRefusal` decides whether the operation may have taken effect.
    */
   readonly operations: Operations<Client, Drawn | Final>;
   /**
-   * The names of all operations that change nothing. Umpire may repeat them, and aims its faults at the others. Default: GET and
-   * HEAD requests, and the operations `read` and `get`.
+   * The names of all operations that change nothing. Umpire may repeat these operations, and times its faults to hit the other operations.
+   * Default: GET and HEAD requests, and the operations `read` and `get`.
    */
   readonly reads?: readonly string[];
-  /** These faults run in this order instead of drawn ones, unless `--nemesis` is given. */
+  /** A fixed sequence of faults to inject instead of random faults. `--nemesis` overrides it. */
   readonly script?: readonly ScriptStep<Named>[];
-  /** A model that the operations of each key must follow, a function that judges all operations or asserts, `conformsTo`, or a list of them. */
+  /**
+   * How the results are checked: a model that the operations on each key must follow, a function that checks or asserts on all operations,
+   * `conformsTo`, or a list of these.
+   */
   readonly check?: Check | readonly Check[];
-  /** Rules about the data in PostgreSQL, each under a name that says what holds. A workload needs `check`, `invariants` or both. */
+  /**
+   * SQL queries that check the data in PostgreSQL, each under a name that states the rule. A workload needs `check`, `invariants` or both.
+   */
   readonly invariants?: Readonly<Record<string, InvariantDefinition>>;
 }
 
@@ -199,7 +213,7 @@ const HTTP_FIRST_CALLS = { withinMs: 5000, mustSucceed: true };
 const FIRST_CALLS = { withinMs: 15_000, mustSucceed: false };
 
 /**
- * Describes a workload: how its operations are drawn, how a client performs them, and what judges them.
+ * Describes a workload: how its operations are generated, how a client performs them, and how the results are checked.
  *
  * @example
  * ```ts
@@ -224,7 +238,7 @@ export function defineWorkload<
   system: DefinedSystem<Client, Fault>,
   definition: WorkloadDefinition<Client, Drawn, Final, Named> & CheckedScript<Named, Fault>,
 ): OpaqueWorkload;
-/** In a system without `open`, an operation can be a request, and `draw` can be left out. */
+/** Describes a workload for a system without `open`. Operations can be HTTP `requests`, and `draw` is optional. */
 export function defineWorkload<
   const Drawn extends Draft = { readonly f: string; readonly value: number },
   Fault extends string = string,
@@ -236,7 +250,7 @@ export function defineWorkload<
       readonly name: string;
     } & CheckedScript<Named, Fault>,
 ): OpaqueWorkload;
-/** In a system with `client` or `module`, `operations` can be left out. The program then gets each operation as it is drawn. */
+/** Describes a workload for a system with `client` or `module`. Without `operations`, the program receives each operation as generated. */
 export function defineWorkload<
   Client extends CommandClient,
   const Drawn extends CallOf<Client>,

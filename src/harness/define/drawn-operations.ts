@@ -149,7 +149,7 @@ function requireRepeated(name: string, first: Sampled[], second: Sampled[]): voi
   if (place < 0) return;
   throw new HarnessError(
     'draw-not-repeatable',
-    `draw() of the workload ${name} gives other operations when it is asked again`,
+    `draw() of the workload ${name} returns different operations for the same seed`,
     'Use its arguments `random` and `id` only: no Math.random, no clock, and no variable that it changes.',
     `First ${first[place]?.text}, then ${second[place]?.text}.`,
   );
@@ -172,7 +172,7 @@ export function checkedDraft(subject: string, draft: Draft): Draft {
     ? 'Use `pauseMs` and `timeoutMs` of the workload'
     : 'Put it into `value`';
   throw new TypeError(
-    `${subject} has the member \`${other}\`, but an operation gets only \`f\`, \`key\` and \`value\`. ${advice}`,
+    `${subject} has the property \`${other}\`, but an operation gets only \`f\`, \`key\` and \`value\`. ${advice}`,
   );
 }
 
@@ -180,7 +180,7 @@ export function checkedDraft(subject: string, draft: Draft): Draft {
 function requirePlanned(value: unknown): void {
   if (typeof value === 'bigint' || value instanceof Set || value instanceof Map) {
     throw new TypeError(
-      `a plan cannot hold a ${value.constructor.name}: draw a text or a list, and convert it in the operation`,
+      `a plan cannot hold a ${value.constructor.name}: generate a string or an array, and convert it in the operation`,
     );
   }
   if (typeof value === 'object' && value !== null) Object.values(value).forEach(requirePlanned);

@@ -22,34 +22,35 @@ import { refuseUnknownMembers, requireMembers } from './required-members.ts';
 /** A constant, or a function of the operation's value and key. */
 type Computed<Result, Value> = Result | ((value: Value, key: string | undefined) => Result);
 
-/** One entry of `requests`. Without `draw`, the value of an operation is a number that no other operation of the run has. */
+/** One entry of `requests`. Without `draw`, each operation's value is a number that is unique within the run. */
 export interface RequestDefinition<Value = number>
   extends Pick<HttpRequest, 'method' | 'idempotent' | 'outcome'> {
-  /** It begins with `/`, and may have a query. */
+  /** The request path. It begins with `/`, and may include a query string. */
   readonly path: Computed<string, Value>;
-  /** An object or an array is sent as JSON. */
+  /** The request body. An object or an array is sent as JSON. */
   readonly body?: Computed<object | string, Value>;
+  /** Extra request headers. */
   readonly headers?: Computed<Readonly<Record<string, string>>, Value>;
-  /** Returns the result that the checks get. Default: the body. */
+  /** Extracts the result that the checks receive. Default: the response body. */
   result?(response: HttpResponse): unknown;
 }
 
-/** A request of `login`. Its value is the number of the client, from 0. */
+/** A request of `login`. Its value is the number of the client, starting at 0. */
 export interface LoginDefinition extends Omit<RequestDefinition, 'result'> {
   /**
-   * Returns the bearer token for later requests, or the headers that they need instead. Default: `token`, `access_token` or
-   * `accessToken` of the body, or of an object in it.
+   * Returns the bearer token for later requests, or the headers to send instead. Default: the `token`, `access_token` or `accessToken`
+   * property of the response body, or of an object nested in the body.
    */
   token?(response: HttpResponse): string | Readonly<Record<string, string>> | undefined;
 }
 
 /** The properties that only a workload with an HTTP client has. */
 export interface HttpWorkloadDefinition<Value = number> {
-  /** Operations that are one HTTP request each, by their names. */
+  /** Operations that are one HTTP request each, by name. */
   readonly requests?: Readonly<Record<string, RequestDefinition<Value>>>;
   /**
-   * Each client sends these requests before its first operation, and again after status 401. Only the last one has to succeed,
-   * so an earlier one can register a user that may exist already.
+   * Requests that log a client in. Each client sends them before its first operation, and again after a 401 response. Only the last request
+   * has to succeed, so an earlier request can register a user that may already exist.
    */
   readonly login?: LoginDefinition | readonly LoginDefinition[];
 }

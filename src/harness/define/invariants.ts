@@ -10,15 +10,15 @@ import { refuseUnknownMembers } from './required-members.ts';
 
 /** One entry of `invariants`. It has one of the three queries, which runs in a read-only session of PostgreSQL. */
 export interface InvariantDefinition {
-  /** This query never returns a row. It runs twice a second. */
+  /** A query that must never return a row. Umpire runs it twice a second. */
   readonly alwaysEmpty?: string;
-  /** This query returns no row once the faults are over and the system has settled. */
+  /** A query that must return no row once the faults have ended and the system has settled. */
   readonly eventuallyEmpty?: string;
-  /** Once the system has settled, the first column of this query has the value of each acknowledged operation exactly once. */
+  /** A query whose first column must contain the value of each acknowledged operation exactly once, after the system has settled. */
   readonly exactlyOnce?: string;
-  /** The names of the operations that the query is about. Default: all that do not only read. */
+  /** The names of the operations that the query is about. Default: all operations except reads. */
   readonly of?: string | readonly string[];
-  /** The name of the service. It is needed only if the system has several PostgreSQL servers. */
+  /** The name of the PostgreSQL service in `uses`. It is required only if the system has several. */
   readonly database?: string;
 }
 

@@ -58,7 +58,7 @@ export function checkImageMembers({ name, image }: Definition, program: NodeProg
     if (program?.image === undefined) return;
     throw invalid(
       `the program of ${name} has an \`image\`, so the system needs one too`,
-      'Add `image` beside `program`.',
+      'Add `image` to the system, next to `program`.',
     );
   }
   imageOf({ name, image: program?.image ?? image });
@@ -148,7 +148,7 @@ export function withoutModule(given: object): {
     throw invalid(
       `\`uses\` of the system ${name} cannot have the name ${taken}`,
       'Choose another word.',
-      `The argument of the module's start() has a member ${taken} already.`,
+      `The argument of the module's start() already has a property named ${taken}.`,
     );
   }
   const program = (self: object, nodes: object, used: object): NodeProgram => {

@@ -17,7 +17,7 @@ export function requireMembers<Definition extends object>(
   throw new HarnessError(
     'definition-incomplete',
     `${subject} has no ${missing.map((name) => `\`${name}\``).join(' and no ')}`,
-    'Add it to the definition: docs/reference/api/harness.md lists all members.',
+    'Add it to the definition: docs/reference/options.md lists all options.',
   );
 }
 

@@ -70,7 +70,7 @@ interface ClientRun extends Run {
 
 const answers: Checker<ClientRun> = {
   name: 'answers',
-  promise: 'after the heal every client gets answers again, to every kind of operation',
+  promise: 'after the faults end, every client gets responses to every kind of operation',
   layer: 'progress',
   check: ({ plan, workload, recording, evidence }) => {
     const { missing } = plan.final;
@@ -83,7 +83,7 @@ const answers: Checker<ClientRun> = {
 };
 const serversLived: Checker<Run> = {
   name: 'servers-lived',
-  promise: 'no node ends without being killed',
+  promise: 'no node exits unless it is killed',
   layer: 'protocol',
   needs: [OWN_CLUSTER],
   check: ({ plan, recording, workload }) => [

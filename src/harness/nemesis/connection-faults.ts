@@ -21,19 +21,19 @@ const PERCENTS = [100, 50, 30];
 export const disturbances: Readonly<Record<BreakOrder['how'], Disturbance>> = {
   reset: { effect: 'are reset', word: 'reset', manner: 'breaks', percents: PERCENTS },
   'lose-reply': {
-    effect: 'deliver requests, and a reset takes the place of their replies',
+    effect: 'deliver requests, but are reset before the replies arrive',
     word: 'reset',
     manner: 'breaks',
     percents: PERCENTS,
   },
   close: {
-    effect: 'are closed in good order',
+    effect: 'are closed gracefully',
     word: 'closed',
     manner: 'breaks',
     percents: [100, 30, 10],
   },
   truncate: {
-    effect: 'end after any byte of a message',
+    effect: 'are closed in the middle of a message',
     word: 'ended inside a message',
     manner: 'breaks',
     percents: [50, 20, 10],
@@ -43,18 +43,18 @@ export const disturbances: Readonly<Record<BreakOrder['how'], Disturbance>> = {
     word: 'split into pieces',
   },
   'half-open': {
-    effect: 'go silent while new ones work, and are reset at the heal',
+    effect: 'stop responding and are reset when the fault ends; new connections work',
     word: 'silenced',
     manner: 'silences',
   },
   'late-reply': {
-    effect: 'keep a reply back until its caller gives up and sends the next request',
+    effect: 'delay a reply until the caller gives up and sends its next request',
     word: 'kept waiting for a reply',
     manner: 'delays',
     percents: PERCENTS,
   },
   blackhole: {
-    effect: 'go silent for good at one of their messages, while new ones work',
+    effect: 'stop responding forever at some message; new connections work',
     word: 'silenced for good',
     manner: 'breaks',
     messages: [1, 2, 3, 4, 8, 8, 8],
@@ -99,7 +99,7 @@ function ofNodes(how: BreakOrder['how']): FaultKind {
   const { effect, word } = disturbances[how];
   return {
     name: how,
-    title: `the connections of one server with its clients and peers ${effect}`,
+    title: `one server's client and peer connections ${effect}`,
     family: 'connection',
     lane: 'connection',
     tags,

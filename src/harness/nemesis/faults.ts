@@ -196,7 +196,7 @@ function pausing({ prefix, name, target, parties }: Struck): FaultKind {
     ...(prefix === ''
       ? { family: 'process', tags: ['pause', 'silences'], isolating: () => ({}) }
       : { family: 'client' }),
-    title: `${name} stands still${prefix === '' ? ' (SIGSTOP)' : ''} and then goes on`,
+    title: `${name} is paused${prefix === '' ? ' (SIGSTOP)' : ''} and later resumed`,
     needs: ['pause', 'resume'],
     maxHoldMs: 6000,
     draw: (prng) => ({ target: target(prng), params: {} }),
@@ -237,7 +237,7 @@ function misdating({ prefix, name, target, stepsMs, parties }: Struck): readonly
     {
       ...common,
       name: `${prefix}clock-strobe`,
-      title: `the wall clock of ${name} swings to and fro many times`,
+      title: `the wall clock of ${name} jumps back and forth rapidly`,
       params: { periodMs: { least: 20, most: 60_000 } },
       draw: (prng) => {
         const drawn = drawOffset(prng);
@@ -290,7 +290,7 @@ function misdating({ prefix, name, target, stepsMs, parties }: Struck): readonly
 const cuttingClient: FaultKind = {
   name: 'client-cut',
   family: 'client',
-  title: 'one client or all lose their connections, for good or again and again',
+  title: 'one client or all clients are disconnected, either continuously or repeatedly',
   needs: ['disconnect', 'connect'],
   maxHoldMs: 5000,
   draw: (prng) => {
@@ -313,7 +313,7 @@ const cuttingClient: FaultKind = {
 const slowingLinks: FaultKind = {
   name: 'slow-links',
   family: 'latency',
-  title: 'all links of one server are slow',
+  title: 'all network links of one server have extra latency',
   needs: ['delay', { of: 'nodes', least: 2 }],
   params: { delayMs: { least: MIN_DELAY_MS, most: 2000 } },
   maxHoldMs: 6000,
@@ -337,7 +337,7 @@ const losingPackets: FaultKind = {
   name: 'lossy-links',
   family: 'links',
   lane: 'network',
-  title: 'all links of one server lose a share of their packets',
+  title: 'all network links of one server drop some of their packets',
   needs: ['lose-packets', { of: 'nodes', least: 2 }],
   params: { percent: { least: 5, most: 90 } },
   maxHoldMs: 6000,
@@ -361,7 +361,7 @@ const cuttingClients: FaultKind = {
   family: 'links',
   // The harness asks a node for its clock as a client does, and a node that is paused looks cut off.
   lane: 'process',
-  title: 'one server and its clients no longer hear each other, while its peers still do',
+  title: 'one server is cut off from its clients, but not from its peers',
   needs: ['cut-clients', { of: 'setting', name: 'cutsClients' }],
   maxHoldMs: 6000,
   draw: (prng) => ({ target: { pick: prng.pick(['leader', 'any'] as const) }, params: {} }),
@@ -377,7 +377,7 @@ const slowingDisks: FaultKind = {
   name: 'slow-disk',
   family: 'latency',
   lane: 'disk',
-  title: 'the disks of one server or of all are slow',
+  title: 'disk I/O is slow on one server or on all servers',
   needs: ['slow-disk'],
   params: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
   maxHoldMs: 6000,
@@ -402,7 +402,7 @@ const slowingDisks: FaultKind = {
 const changingMembers: FaultKind = {
   name: 'members',
   family: 'members',
-  title: 'one server leaves the ensemble while it runs, and joins it again',
+  title: 'one server is removed from the running ensemble and later added again',
   needs: [
     'leave',
     { of: 'nodes', least: 3 },
@@ -442,7 +442,7 @@ const table: readonly FaultKind[] = [
   {
     name: 'partition-halves',
     family: 'partition',
-    title: 'a random smaller half is cut off from the rest',
+    title: 'a random half of the servers, rounded down, is cut off from the rest',
     needs: ['cut', { of: 'nodes', least: 2 }],
     tags: ['two-sided', 'own-target'],
     isolating: (nodes) => (nodes % 2 === 1 ? { hasVictim: true } : undefined),
@@ -471,7 +471,7 @@ const table: readonly FaultKind[] = [
   {
     name: 'partition-one-way',
     family: 'partition',
-    title: 'one server is no longer heard by the others, or no longer hears them',
+    title: 'one server can no longer send to the others, or no longer receive from them',
     needs: ['cut', { of: 'nodes', least: 2 }],
     params: { direction: { oneOf: ['from', 'to'] } },
     maxHoldMs: 6000,
@@ -491,7 +491,7 @@ const table: readonly FaultKind[] = [
   {
     name: 'partition-majorities-ring',
     family: 'partition',
-    title: 'every server hears a majority, no two the same',
+    title: 'every server can reach a majority, but no two servers reach the same majority',
     needs: ['cut', { of: 'exposed-nodes', least: 3 }],
     tags: ['own-target'],
     maxHoldMs: 6000,
@@ -501,7 +501,7 @@ const table: readonly FaultKind[] = [
   {
     name: 'partition-datacenters',
     family: 'partition',
-    title: 'two or three sites lose their connection, for good or again and again',
+    title: 'two or three data centers are disconnected, either continuously or repeatedly',
     needs: ['cut', { of: 'exposed-nodes', least: 2 }],
     params: { groups: { default: '' }, sites: { least: 2, most: 9 } },
     maxHoldMs: 8000,
@@ -537,7 +537,8 @@ const table: readonly FaultKind[] = [
   {
     name: 'power-loss',
     family: 'disk',
-    title: 'machines lose their power: unflushed writes and names are lost, torn or reordered',
+    title:
+      'machines lose power: unflushed writes and directory entries are lost, torn or reordered',
     needs: ['power-loss', 'start'],
     tags: ['stops'],
     params: { afterChanges: { default: 0, ...CHANGES } },
@@ -551,7 +552,7 @@ const table: readonly FaultKind[] = [
   {
     name: 'power-loss-all',
     family: 'disk',
-    title: 'all machines lose their power at once',
+    title: 'all machines lose power at once',
     needs: ['power-loss', 'start'],
     tags: ['own-target'],
     maxHoldMs: 2500,
@@ -570,7 +571,7 @@ const table: readonly FaultKind[] = [
   {
     name: 'sigterm',
     family: 'shutdown',
-    title: 'one server gets SIGTERM, and a kill if it has not ended in time, and starts again',
+    title: 'one server gets SIGTERM, is killed if it does not exit in time, and is restarted',
     needs: [
       'kill',
       'start',

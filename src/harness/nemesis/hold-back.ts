@@ -9,7 +9,7 @@ export const holdBack: FaultKind = {
   name: 'hold-back',
   family: 'own',
   lane: 'disk',
-  title: 'one message between servers, or one flush, is held back while all else goes on',
+  title: 'one message between servers, or one flush, is delayed while everything else continues',
   needs: ['hold-back'],
   tags: ['on-request'],
   params: { item: { oneOf: items } },

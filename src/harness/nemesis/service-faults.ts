@@ -127,14 +127,14 @@ const rows = {
   'half-open': breaking('half-open'),
   sigterm: {
     ...ofServer,
-    title: 'the service gets SIGTERM, and a kill if it has not ended in time',
+    title: 'the service gets SIGTERM, and is killed if it does not exit in time',
     params: { refusesAfterMs: { default: 0 }, graceMs: GRACE_MS },
     draw: () => ({ target: { pick: 'any' }, params: { graceMs: SIGTERM_GRACE_MS } }),
     steps: (scene) => stopSteps(scene, { action: 'kill', graceMs: Number(scene.params.graceMs) }),
   },
   pause: {
     ...ofServer,
-    title: 'the service stands still (SIGSTOP) and then goes on',
+    title: 'the service is paused (SIGSTOP) and later resumed',
     tags: ['silences', 'slow-steps'],
     steps: pauseSteps,
   },

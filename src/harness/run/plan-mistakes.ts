@@ -61,7 +61,7 @@ function checkSearch({ search, clients, faults }: Plan, workload: Runnable): voi
   if ((search ?? searches) === undefined) return;
   const mistake = (why: string, near?: string): HarnessError =>
     planMistake('its search', why, near);
-  if (search === undefined) throw mistake(`The workload ${name} needs the member \`search\`.`);
+  if (search === undefined) throw mistake(`The workload ${name} needs the property \`search\`.`);
   if (searches?.has(search.name) !== true) {
     const near = nearest(search.name, [...(searches?.keys() ?? [])]);
     throw mistake(`The workload ${name} has no search ${JSON.stringify(search.name)}.`, near);
@@ -69,7 +69,7 @@ function checkSearch({ search, clients, faults }: Plan, workload: Runnable): voi
   if (search.cases !== undefined && search.path !== undefined)
     throw mistake('It has both `cases` and `path`.');
   if (clients.length + faults.length > 0)
-    throw mistake('A search cannot run beside clients or faults.');
+    throw mistake('A search cannot run together with clients or faults.');
 }
 
 /** Runs the program of the operation up to its first request, which is not sent. */

@@ -263,7 +263,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   recording({ files, logs, logRecords, wires, error }: Remains): Recording {
     const { world, journal, nemesis } = this;
     if (this.#broken !== undefined) this.problem(this.#broken);
-    if (error !== undefined) this.problem(`the world could not be stopped well: ${error}`);
+    if (error !== undefined) this.problem(`the world could not be stopped cleanly: ${error}`);
     const serviceEnds = world.services?.ends() ?? [];
     const serviceLogs = world.services?.logs;
     return {

@@ -83,5 +83,5 @@ function describeOutage(
 
 function describeExit({ node, reason, ending = reason, output = [] }: ServerExit): string {
   if (output.length === 0) return reason;
-  return `${ending}. Its log is servers/${node}/server.log, beside the report. Its last output:\n${output.map((line) => `    ${line}`).join('\n')}`;
+  return `${ending}. Its log is servers/${node}/server.log, next to the report. Its last output:\n${output.map((line) => `    ${line}`).join('\n')}`;
 }

@@ -28,7 +28,7 @@ export function* startNodes(run: AnyRun): Task {
   const { uses, nodes } = workload.system;
   run.note('phase', 'start');
   if (uses !== undefined && world.services === undefined) {
-    const problem = `the world ${world.name} cannot start the services of \`uses\`: leave --connect out`;
+    const problem = `the ${world.name} world cannot start the services of \`uses\`: leave --connect out`;
     throw cannotBegin(run, problem);
   }
   const externals = asWorkload(workload)?.clients?.services?.();

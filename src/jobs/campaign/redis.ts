@@ -16,7 +16,7 @@ export interface CampaignRedis {
 const ANSWER_MAX_MS = 10_000;
 
 /**
- * Rejects with a HarnessError if Redis does not answer at `url`. Later the client connects again by itself, and `say` gets
+ * Rejects with a HarnessError if Redis does not respond at `url`. Later the client connects again by itself, and `say` gets
  * a line when the connection is lost and when it is back. After `signal` aborts it does not connect again, and what waits for
  * Redis is rejected.
  */
@@ -65,7 +65,7 @@ export async function openRedis(
       refusalOf(error, shown) ??
       new HarnessError(
         'no-redis',
-        `Redis does not answer at ${shown}.`,
+        `Redis does not respond at ${shown}.`,
         'Start redis-server, or name another address with --redis.',
         problem === '' ? messageOf(error) : problem,
       )
@@ -79,11 +79,11 @@ export async function openRedis(
   let isLost = false;
   client.on('close', () => {
     if (signal.aborted) client.disconnect();
-    else if (!isLost) say(`✕ Redis does not answer at ${shown}: waiting for it`);
+    else if (!isLost) say(`✕ Redis does not respond at ${shown}: waiting for it`);
     isLost = true;
   });
   client.on('ready', () => {
-    if (isLost) say('✓ Redis answers again');
+    if (isLost) say('✓ Redis responds again');
     isLost = false;
   });
   return { client, bullmq, shown };

@@ -40,7 +40,7 @@ export function readHistoryFile(path: string, asked: string, options: ReadOption
     asked === 'set' && names.includes('read') && names.every((f) => f === 'add' || f === 'read');
   const model = isWholeSet ? 'set-full' : asked;
   if (isWholeSet)
-    options.onWarning?.('the set is read as a whole, so the model set-full judges it.');
+    options.onWarning?.('the set is read as a whole, so it is checked with the set-full model.');
   const vocabulary = vocabularyOf(model as DeclaredName);
   const history = fitHistory(read, vocabulary, !events.isOfHarness);
   if (history instanceof HistoryFormatError) {
@@ -69,7 +69,7 @@ function unusedAnswer(history: History, vocabulary: Vocabulary): string | undefi
     if (formOf(vocabulary, name)?.role !== 'update') continue;
     const { input, output } = history.op(row);
     if (confirms(input, output)) continue;
-    return `answers of ${name}, as on line ${history.linesOf(row)[1]}, count as successes. Their values are not judged.`;
+    return `answers of ${name}, as on line ${history.linesOf(row)[1]}, count as successes. Their values are not checked.`;
   }
   return undefined;
 }

@@ -117,7 +117,9 @@ export class BreakAt {
 
 /** A session in its own thread gets each answer before `post` returns. */
 function ask<Answer>(session: Session, method: string, params: object = {}): Answer {
-  let outcome: [Error | null, unknown?] = [new Error(`The inspector did not answer ${method}.`)];
+  let outcome: [Error | null, unknown?] = [
+    new Error(`The inspector did not respond to ${method}.`),
+  ];
   session.post(method, params, (...given) => {
     outcome = given;
   });

@@ -102,7 +102,7 @@ async function seriesWork(job: Job, given: JobContext): Promise<JobWork> {
     folder: `${job.name}-portfolio`,
     async run(context) {
       if (title !== undefined)
-        context.progress.line(`Testing ${title}: many runs in the world ${world}`);
+        context.progress.line(`Testing ${title}: many runs in the ${world} world`);
       const code = request.shard === undefined ? undefined : await codeOf(job, given);
       const tally = await runSeries(series, request, { world }, context);
       if (code !== undefined)

@@ -31,7 +31,7 @@ export async function makeImageWorld(
   if (nodes.kind !== 'image' && nodes.kind !== 'compose') {
     throw new HarnessError(
       'no-such-world',
-      `The system ${name} cannot run in the world container, because it has no \`image\`.`,
+      `The system ${name} cannot run in the container world, because it has no \`image\`.`,
       `Add one, or use --world ${worldOfProcesses()}.`,
     );
   }

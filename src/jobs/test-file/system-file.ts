@@ -86,7 +86,7 @@ export async function loadSystemFile(
     throw new UsageError({
       code: 'bad-options',
       what: `The workload ${scripted.name} has a script, but \`nemesis\` in the options of ${path} would replace it.`,
-      next: 'Remove one of them. To draw faults for one run, use --nemesis.',
+      next: 'Remove one of them. To use random faults for one run, pass --nemesis.',
     });
   }
   for (const { system } of found) requireModule(system, path);
@@ -259,7 +259,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
       }
       throw new HarnessError(
         'no-such-world',
-        `The system in ${path} cannot run in the world ${name}.`,
+        `The system in ${path} cannot run in the ${name} world.`,
         `Use --world ${worldOfProcesses()}.`,
       );
     },
@@ -306,7 +306,7 @@ export function requireFit(path: string, system: System, world: WorldName): void
   const next = `Use --world ${neededWorld([system]) ?? worldOfProcesses()}.`;
   throw new HarnessError(
     'no-such-world',
-    `The system in ${path} cannot run in the world ${world}.`,
+    `The system in ${path} cannot run in the ${world} world.`,
     next,
     why,
   );

@@ -36,17 +36,23 @@ import {
 /** The options of `postgres`. */
 export interface PostgresOptions extends CommonServiceOptions {
   /**
-   * The project's own migration: a command that reads `DATABASE_URL`, or an async function. It runs on a temporary server, and each
-   * run begins with its result. That result is cached until a file of the project changes.
+   * Your project's migrations: a command that reads `DATABASE_URL`, or an async function. Umpire runs them on a temporary server, and
+   * starts each run from the resulting database. The result is cached until a file in the project changes.
    */
   readonly migrate?: Migration;
-  /** SQL that runs once, after `migrate` and before the nodes start. It may be a plain dump of `pg_dump`. */
+  /** SQL that runs once, after `migrate` and before the nodes start. It can be a plain-text dump from `pg_dump`. */
   readonly schema?: string;
-  /** The number of streaming replicas, up to 4. `readUrl` leads to them. They are asynchronous unless `settings` say otherwise. Default: 0. */
+  /**
+   * The number of streaming replicas, up to 4. Connect to them with `readUrl`. Replication is asynchronous unless you change that in
+   * `settings`. Default: 0.
+   */
   readonly replicas?: number;
-  /** Puts PgBouncer in front of the primary, so that `url` leads through it. It is a pool mode, or an object with settings of `pgbouncer.ini`. */
+  /**
+   * Puts PgBouncer in front of the primary, so that `url` connects through it. Pass a pool mode, or an object with `pgbouncer.ini`
+   * settings.
+   */
   readonly pooler?: PoolerOption;
-  /** Settings of `postgresql.conf`. */
+  /** Settings for `postgresql.conf`, such as `{ max_connections: 200 }`. */
   readonly settings?: Readonly<Record<string, string | number>>;
 }
 
@@ -174,7 +180,7 @@ if [ "$(id -u)" = 0 ]; then chown -R nobody "$copy"; as='setpriv --reuid nobody 
 PGDATABASE=${shellWord(database)} psql -h "$copy" -U ${shellWord(user)} "$@"`;
 
 /**
- * A real PostgreSQL server beside the system under test. User and database are `postgres`, and `url` contains the password.
+ * Starts a real PostgreSQL server for the system under test. The user and the database are `postgres`, and `url` contains the password.
  *
  * @example
  * ```ts

@@ -23,11 +23,11 @@ type Value = string | number;
 
 /** The options of `redis`. */
 export interface RedisOptions extends CommonServiceOptions {
-  /** The number of replicas, up to 4. `readUrl` leads to them. They are asynchronous. Default: 0. */
+  /** The number of asynchronous replicas, up to 4. Connect to them with `readUrl`. Default: 0. */
   readonly replicas?: number;
   /**
-   * Settings of `redis.conf`. A list gives its directive once for each value. By default each write is flushed before its reply, so that
-   * no fault loses it.
+   * Settings for `redis.conf`. An array repeats the directive once for each value. By default, Umpire sets `appendonly yes` and
+   * `appendfsync always`, so that a crash loses no acknowledged write.
    */
   readonly settings?: Readonly<Record<string, string | number | readonly (string | number)[]>>;
 }
@@ -81,7 +81,7 @@ done
 $name-cli -s "$copy/socket" "$@"`;
 
 /**
- * A real Redis server beside the system under test. If the host has only Valkey, that runs.
+ * Starts a real Redis server for the system under test. If Redis is not installed, Umpire uses Valkey.
  *
  * @example
  * ```ts

@@ -30,31 +30,33 @@ import { simulateCluster } from './simulated-cluster.ts';
 
 /** How one node reaches a service. */
 export interface ServiceAccess {
-  /** This, `host` and `port` lead through the node's own link, which has the faults. */
+  /**
+   * The URL that the node connects to. Like `host` and `port`, it goes through the node's own link, where Umpire injects network faults.
+   */
   readonly url: string;
-  /** It leads to a replica, through the same link. Without `replicas` it is `url`. */
+  /** The URL of a replica, through the same link. Without `replicas`, it equals `url`. */
   readonly readUrl: string;
   readonly host: string;
   readonly port: number;
   /** The random password of a real PostgreSQL or Redis server. All URLs contain it. */
   readonly password: string | undefined;
-  /** It leads to the primary without a link or a pooler, for code of the test that looks at the data. */
+  /** The URL of the primary, bypassing network faults and the pooler. Use it in test code that inspects the data. */
   readonly directUrl: string;
 }
 
 /** The options that `postgres`, `redis` and `service` share. */
 export interface CommonServiceOptions {
-  /** A Docker image that the engine has. Default: the server runs as a process of this host. */
+  /** Runs the server in a container of this Docker image, which must already be pulled or built. Default: a process on this host. */
   readonly image?: string;
-  /** The faults that it gets. Default: all. */
+  /** The faults that Umpire may inject into this service. Default: all. */
   readonly faults?: readonly ServiceFault[];
 }
 
 /** The options of `service`. */
 export interface ServiceOptions extends CommonServiceOptions {
-  /** How it runs, as for a node. It has to listen at this host and port, and to keep its state below `data`. */
+  /** Returns the command that runs the service, as for a node. It must listen on this host and port, and keep its state in `data`. */
   program(self: { readonly host: string; readonly port: number }): NodeProgram;
-  /** The port in an image and in the simulation. Default: 8000. A process gets a free one. */
+  /** The port in a container and in the simulation. A process on this host gets a free port instead. Default: 8000. */
   readonly port?: number;
 }
 

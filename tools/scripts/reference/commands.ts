@@ -9,12 +9,12 @@ import { code, page, table } from './markdown.ts';
 const meanings: Readonly<Record<keyof typeof ExitCode, string>> = {
   pass: 'Every check passed.',
   violation: 'A check found a violation.',
-  unknown: 'A check could not decide.',
+  unknown: 'A check could not reach a verdict.',
   'not-exercised': 'The run did not exercise what it was meant to test.',
-  nondeterministic: 'One seed gave two traces.',
-  'harness-error': 'The harness failed, so the run proves nothing.',
-  usage: 'The command line or its input is wrong.',
-  interrupted: 'A signal ended the command.',
+  nondeterministic: 'Two simulated runs with the same seed behaved differently.',
+  'harness-error': 'Umpire or the test setup failed, so the run says nothing about the system.',
+  usage: 'The command line or an input file is invalid.',
+  interrupted: 'The command was interrupted, for example by Ctrl-C.',
 };
 
 export async function commandsPage(): Promise<string> {
@@ -22,9 +22,9 @@ export async function commandsPage(): Promise<string> {
   await loadAllOptions(program);
   const commands = commandsBelow(program);
   return page('Commands', [
-    'With the package installed, write `npx umpire COMMAND`. In a clone, write `npm run umpire -- COMMAND`.',
+    'This page lists every command and option. Run a command with `npx umpire COMMAND`, or with `npm run umpire -- COMMAND` in a clone of the repository. Add `--help` to see the same text in the terminal.',
     table(
-      ['task', 'commands'],
+      ['Task', 'Commands'],
       [...new Set(commands.map((one) => one.helpGroup()))].map((group) => [
         group.replace(/:$/, ''),
         commands
@@ -35,7 +35,7 @@ export async function commandsPage(): Promise<string> {
     ),
     '## Exit codes',
     table(
-      ['code', 'meaning'],
+      ['Code', 'Meaning'],
       Object.entries(ExitCode).map(([name, value]) => [
         `${value}`,
         meanings[name as keyof typeof ExitCode],
@@ -60,7 +60,7 @@ function sections(command: Command, parent: string): string[] {
     `## ${path}`,
     `${code(help.commandUsage(command))}: ${command.description()}`,
     table(
-      ['argument or option', 'meaning'],
+      ['Argument or option', 'Description'],
       [
         ...help
           .visibleArguments(command)

@@ -9,14 +9,21 @@ export function composePage(): string {
     kind,
     text,
   ]);
-  return page('The keys of a Compose file', [
+  return page('Compose file keys', [
     [
-      '[A run of a Compose file](../guides/test-a-compose-file.md) treats each key by the first row that fits it.',
-      'A key without a prefix belongs to a service, except `name`, `version`, `include` and the last `models`.',
-      'A `rewritten` key keeps its meaning. A warning names each `replaced` key.',
-      'A `granted` key, and any key of a service that is not listed, needs the label `umpire.host-access: allow` on that service.',
-      'Keys that begin with `x-` are ignored.',
+      'When you [test a Compose file](../guides/test-a-compose-file.md), Umpire runs an isolated copy of its services.',
+      'This page shows how Umpire handles each key of the file. There are five kinds of handling:',
+      '',
+      '* `harmless`: Umpire uses the key unchanged.',
+      '* `rewritten`: Umpire adapts the key to the isolated copy, and the key keeps its meaning.',
+      '* `replaced`: Umpire uses its own setting instead, and prints a warning.',
+      '* `granted`: the key gives access to the host, so the service needs the label `umpire.host-access: allow`.',
+      '  A service key that is not in the table needs this label too.',
+      '* `refused`: Umpire stops with an error. The table says what to change.',
+      '',
+      'The first row that matches both the key and its value applies. Keys that begin with `x-` are ignored.',
+      'Keys without a prefix are service keys, except for the top-level keys `name`, `version`, `include` and, in the last row, `models`.',
     ].join('\n'),
-    table(['keys', 'values', 'kind', 'effect or remedy'], rows),
+    table(['Keys', 'Values', 'Handling', 'Effect or fix'], rows),
   ]);
 }

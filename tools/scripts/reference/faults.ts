@@ -40,9 +40,9 @@ const worlds: Readonly<Record<string, Support>> = {
 
 const REMARKS = {
   always: '',
-  'test-files': ' (without a test file only on request)',
-  phases: ' (without a test file only on request)',
-  'on-request': ' (only on request)',
+  'test-files': ' (opt-in, except for test files)',
+  phases: ' (opt-in, except for test files)',
+  'on-request': ' (opt-in)',
 } as const;
 
 export function faultsPage(): string {
@@ -56,46 +56,58 @@ export function faultsPage(): string {
     ),
   ]);
   return page('Faults by world', [
-    '`--nemesis` takes names of faults or of families. The table shows the most that each world can inject.',
-    table(['fault', 'family', 'effect', 'fewest nodes', ...Object.keys(worlds)], rows),
     [
-      '* A host may lack a tool or a right that a fault needs. `umpire doctor` examines it.',
-      '* The world `running` is a cluster that `--connect` names. It kills and pauses only with `--kill` and `--pause`.',
-      '* A system of `defineSystem` has no faults of the family `client`, and no `members`. Its [simulated](simulated-programs.md) disks only lose power.',
-      '* In the world `process`, partitions and slow links need a `linkProbe` in the definition of the system.',
-      '* On real servers, `slow-links` and all faults of disks run only on request, except for the power losses in the default run of a test file, and in two runs of the full main job: see [Injecting faults](injecting-faults.md).',
-      '* `close`, `truncate`, `fragment`, `half-open`, `late-reply` and `sigterm` are default faults only in [the later phases](default-run.md#phases) of a test file. `blackhole` also needs `callLimitMs`.',
-      '* The table does not cover the nodes of `umpire maelstrom`, which have worlds of their own.',
+      'This page lists the built-in faults, and the [worlds](../start/concepts.md#worlds) that can inject them.',
+      'To choose faults, pass their names or [families](#families) to `--nemesis`, as in `npx umpire test --nemesis kill,partition`.',
+      'An opt-in fault runs only if you name it.',
     ].join('\n'),
-    "## Faults of ZooKeeper's servers",
-    'These run only in simulation. [Services](services.md) have faults of their own too.',
+    table(['Fault', 'Family', 'Effect', 'Minimum nodes', ...Object.keys(worlds)], rows),
+    [
+      '* The table assumes a host with every tool and permission. Run `npx umpire doctor` to see what your host supports.',
+      '* The `running` world is an existing cluster that you test with `--connect`. Umpire can kill or pause its nodes only if you pass `--kill` or `--pause`.',
+      '* Systems from `defineSystem` do not support the `client` family or the `members` fault. In the [simulation](simulated-programs.md), their only disk fault is power loss.',
+      '* In the `process` world, partitions and slow links need the `linkProbe` option of `defineSystem`.',
+      '* On real servers, `slow-links` and all disk faults are opt-in. The exceptions are the power losses in the default run of a test file, and two runs of the full main job. See [Injecting faults](injecting-faults.md).',
+      '* `close`, `truncate`, `fragment`, `half-open`, `late-reply` and `sigterm` run by default only in [the later phases](default-run.md#phases) of the default run of a test file. `blackhole` also needs `callLimitMs`.',
+      '* The table does not cover `npx umpire maelstrom`, which has its own worlds.',
+    ].join('\n'),
+    '## ZooKeeper server faults',
+    'These faults apply to the built-in ZooKeeper-compatible server, and only in simulation. For PostgreSQL and Redis faults, see [Services](services.md).',
     table(
-      ['fault', 'effect'],
+      ['Fault', 'Effect'],
       (system.faults ?? []).map(({ name, title }) => [code(name), title]),
     ),
     '## Families',
+    'A family name in `--nemesis` or `--without` stands for all faults in that family.',
     table(
-      ['name', 'selects'],
+      ['Family', 'Faults'],
       [...faultFamilies()].map(([name, kinds]) => [code(name), kinds.map(code).join(', ')]),
     ),
-    '## A named fault has to run',
+    '## When a fault cannot run',
+    'A test must not pass just because its faults never happened, so Umpire verifies each fault and reports the ones that are missing.',
     table(
-      ['case', 'result'],
+      ['Situation', 'Result'],
       [
         [
-          'A named fault, or a whole named family, cannot be injected',
-          'An error before any node starts. It says why, and names a world that can if there is one',
+          'A fault or a whole family that you named cannot be injected',
+          'An error before any node starts, with the reason and any world that supports the fault',
         ],
         [
-          'A named fault or family was not verified in any run',
-          '`NOT EXERCISED`. Shards are judged when they are merged',
+          'A fault or family that you named was not verified in any run',
+          '`NOT EXERCISED`. For shards, this is decided when you merge them',
         ],
-        ['`--without` takes away all faults of `--nemesis`', 'A usage error'],
-        ['No fault affected a test file, without `--nemesis none`', '`NOT EXERCISED`'],
-        ['A named family ran only in part', 'The verdict has a note with the missing faults'],
+        ['`--without` removes every fault in `--nemesis`', 'A usage error'],
         [
-          'A fault of the default set cannot be injected',
-          'It is left out, and the report says why. So does a line at the start, for a test file only with `--verbose`',
+          'No fault affected the system of a test file, and you did not pass `--nemesis none`',
+          '`NOT EXERCISED`',
+        ],
+        [
+          'Only some faults of a family that you named ran',
+          'A note in the verdict lists the missing faults',
+        ],
+        [
+          'A default fault cannot be injected',
+          'The fault is skipped. The reason is in the report, and is printed at startup (for a test file, only with `--verbose`)',
         ],
       ],
     ),

@@ -11,12 +11,13 @@ import { code, page, table } from './markdown.ts';
 const list = (names: readonly string[]): string => [...new Set(names)].map(code).join(', ');
 
 export function workloadsPage(): string {
-  const head = ['workload', 'what it does', 'operations that must succeed once'];
+  const head = ['Workload', 'Description', 'Required operations'];
   return page('Workloads', [
+    'This page lists the built-in workloads and their checkers. Each required operation of a workload must succeed at least once, or the verdict is `NOT EXERCISED`.',
     '## ZooKeeper',
-    'Choose one with `umpire run --workload NAME`.',
+    'Choose a workload with `npx umpire run --workload NAME`.',
     table(
-      [...head, 'its own checkers'],
+      [...head, 'Workload checkers'],
       [...workloads.values(), mixed].map((workload) => [
         code(workload.name),
         workload.title,
@@ -25,6 +26,7 @@ export function workloadsPage(): string {
       ]),
     ),
     '### Checkers',
+    'Each checker verifies one property. The last column shows what a run must provide for the checker to apply.',
     table(
       ['checker', 'property', 'needs'],
       checkersIn(workloads.values()).map(({ name, promise, needs = [] }) => [
@@ -34,12 +36,12 @@ export function workloadsPage(): string {
       ]),
     ),
     '## Maelstrom',
-    'These are the workloads of `umpire maelstrom` and `simulateNode`.',
+    'These are the workloads of `npx umpire maelstrom` and `simulateNode`.',
     table(
       head,
       [...definitions.values()].map(({ name, title, owed }) => [code(name), title, list(owed)]),
     ),
-    'A reply has the type of its request with `_ok`.',
+    'The sections below show each request and its reply. The type of a reply is the type of the request followed by `_ok`, such as `echo_ok`.',
     ...[...definitions.values()].map(({ name }) =>
       [`### ${name}`, '', '```text', ...describeRequests(name), '```'].join('\n'),
     ),

@@ -3,8 +3,8 @@ import type { Layer } from '../../../src/checker/verdict.ts';
 
 export const promises = {
   linearizability: 'writes, compare-and-set and quorum reads of each key have one order',
-  'final-reads': 'all servers give the same answers in the end, and what was acknowledged is there',
-  'session-expiry': 'a session ends with its client, where a leader has the quiet for it',
+  'final-reads': 'all servers return the same data at the end, including every acknowledged write',
+  'session-expiry': 'the session of a dead client expires if a leader is stable for long enough',
 } as const;
 
 /** Of checks that do not belong to the workload's own layer, `application`. */

@@ -42,7 +42,7 @@ export const campaignRunOptions: readonly (readonly [string, string])[] = [
   ...portfolioNames.map((name) => [runOptions[name].flags, runOptions[name].about] as const),
   [
     '--tolerance <sizes>',
-    'in place of workloads: every pattern of crashes and partitions in ensembles of these sizes, as 5..6',
+    'instead of workloads, run every crash and partition pattern for these ensemble sizes, such as 5..6',
   ],
   ...Object.values(walkOptions),
 ];

@@ -19,7 +19,7 @@ export function declareCampaign(program: Command, act: Act): void {
     for (const [flags, about] of campaignRunOptions) campaign.option(flags, about);
   });
   queueOptions(campaign)
-    .description('share simulated runs among umpire worker processes on many machines')
+    .description('distribute simulated runs to `umpire worker` processes on several machines')
     .argument('[file]', "a test file; default: Umpire's ZooKeeper server")
     .action(
       (file: string | undefined, options: CampaignRunOptions & QueueOptions & OutputOptions) =>
@@ -34,6 +34,6 @@ export function declareCampaign(program: Command, act: Act): void {
 export function queueOptions(command: Command): Command {
   return command
     .option(...redisOption)
-    .option('--id <name>', 'name of the campaign; goes on if it exists; default: random')
-    .option('--batch <count>', 'how many runs a worker takes at once', '10');
+    .option('--id <name>', 'name of the campaign; an existing campaign is resumed; default: random')
+    .option('--batch <count>', 'number of runs that a worker takes at a time', '10');
 }

@@ -29,10 +29,10 @@ import { renderViolation } from '../spec/spec-text.ts';
 export const walkOptions = {
   model: [
     '--model <name>',
-    'in place of workloads: 1000 random walks through this model in each run',
+    'instead of workloads, take 1000 random walks through this model in each run',
   ],
-  scope: ['--scope <sizes>', 'sizes of the model, such as servers=2,txns=1'],
-  steps: ['--steps <count>', 'most steps of a walk; default: 100'],
+  scope: ['--scope <sizes>', 'model size, such as servers=2,txns=1'],
+  steps: ['--steps <count>', 'maximum number of steps in a walk; default: 100'],
   from: ['--from <start>', 'named state of the model where walks begin'],
 } as const;
 

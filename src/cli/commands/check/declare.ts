@@ -7,21 +7,31 @@ import type { CheckCommandOptions } from './check-command.ts';
 export function declareCheck(program: Command, act: Act): void {
   output(program.command('check'))
     .description(
-      'judge a history by a model, or a stored run again with the checkers as they are now',
+      'check a history against a model, or recheck a stored run with the current checkers',
     )
-    .argument('[path]', 'a run directory, or with --model a history', LATEST)
+    .argument('[path]', 'a run directory, or a history file if you pass --model', LATEST)
     .option(
       '--model <name>',
-      'what the history is judged by: register, queue, list-append, pn-counter …',
+      'model to check the history against: register, queue, list-append, pn-counter …',
     )
     .option(
       '--options <json>',
       'options of the model, such as {"init": 0} or {"level": "serializable"}',
     )
-    .option('--html <file>', 'write a page about the verdict')
-    .option('--index <file>', 'check all histories of an index, and compare with its verdicts')
-    .option('--engine <name>', 'auto, fast, jit, wgl or plain; with --index also all', 'auto')
-    .option('--budget <duration>', 'time limit for the checkers; default: 60s, and none for a run')
+    .option('--html <file>', 'write an HTML report to this file')
+    .option(
+      '--index <file>',
+      'check every history that an index file lists, and compare with the expected verdicts',
+    )
+    .option(
+      '--engine <name>',
+      'linearizability engine: auto, fast, jit, wgl or plain; --index also accepts all',
+      'auto',
+    )
+    .option(
+      '--budget <duration>',
+      'time limit for the checkers; default: 60s for a history, no limit for a stored run',
+    )
     .option(...trustOption)
     .action((path: string, options: CheckCommandOptions & OutputOptions) =>
       act(

@@ -86,7 +86,7 @@ function saveAll(computed: readonly Judged[]): void {
 function changeOf({ judgement, computed, saved }: Judged): readonly string[] {
   if (computed === undefined || saved?.sources !== computed.sources) return [];
   if (JSON.stringify(computed.findings) === JSON.stringify(saved.findings)) return [];
-  return [`${judgement.claim.id}: the models answer something else than what was saved`];
+  return [`${judgement.claim.id}: the results of the models differ from the saved results`];
 }
 
 /** Says where the models' answers come from. */
@@ -98,15 +98,15 @@ function originOf(judged: readonly Judged[], isUpdate: boolean): string {
   const lines: string[] = [];
   if (saved > 0) {
     lines.push(
-      `For ${saved} claims the models' answers were saved earlier, from the same sources.`,
+      `For ${saved} claims the results of the models were saved earlier, from the same source code.`,
     );
   }
   if (computed.length > 0) lines.push(`For ${computed.length} claims the models were run now.`);
-  if (isUpdate) lines.push('Their answers are saved.');
+  if (isUpdate) lines.push('Their results are saved.');
   else if (stale > 0) {
     const command = commandLine('claims', '--update');
     lines.push(
-      `The saved answers to ${stale} of them are out of date. To save the new ones: ${command}`,
+      `The saved results of ${stale} of them are out of date. To save the new ones: ${command}`,
     );
   } else if (computed.length === 0 && !isBuilt) {
     lines.push(`To run the models again, for a minute: ${commandLine('claims', '--recompute')}`);
@@ -233,7 +233,7 @@ function report(summary: ClaimsSummary, shell: Shell): number {
     shell.print(`Evidence is still missing for ${open.length} claims: ${ids}`);
   }
   for (const problem of problems) shell.print(`  ✕ ${problem}`);
-  if (isInterrupted) shell.print('Interrupted: the other claims were not judged.');
+  if (isInterrupted) shell.print('Interrupted: the other claims were not checked.');
   shell.print(`\n${origin}\nreport  ${page}`);
   shell.printJson({
     counts,

@@ -442,7 +442,7 @@ const localNames = [
 
 class LateError extends Error {
   constructor(timeoutMs: number) {
-    super(`No answer within ${timeoutMs} ms. A command that writes may still be carried out.`);
+    super(`No response within ${timeoutMs} ms. A write may still take effect.`);
   }
 }
 

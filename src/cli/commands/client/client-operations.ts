@@ -126,7 +126,7 @@ const operations: Readonly<Record<string, Operation>> = {
   },
   getAcl: {
     words: '<path>',
-    about: 'print who may do what with a node',
+    about: 'print the access control list (ACL) of a node',
     flags: STAT,
     run: async ({ client, signal }, [path = ''], flags) => {
       const { acl, stat } = await client.getAcl(path, { signal });
@@ -139,7 +139,7 @@ const operations: Readonly<Record<string, Operation>> = {
   },
   setAcl: {
     words: '<path> <acl>',
-    about: 'change who may do what: scheme:id:cdrwa,…',
+    about: 'set the ACL of a node: scheme:id:cdrwa,…',
     flags: { ...STAT, '-v <version>': 'only if the list has this version', '-R': 'below it too' },
     run: async (context, [path = '', text = ''], flags) => {
       const acl = parseAcl(text);
@@ -173,7 +173,7 @@ const operations: Readonly<Record<string, Operation>> = {
   },
   sync: {
     words: '<path>',
-    about: 'bring the server up to the leader',
+    about: 'wait until the server has caught up with the leader',
     run: async ({ client, signal }, [path = '']) => {
       await client.sync(path, { signal });
       return { text: 'Sync is OK', json: { path } };
@@ -197,7 +197,7 @@ const operations: Readonly<Record<string, Operation>> = {
   },
   addWatch: {
     words: '<path>',
-    about: 'print all changes of a node, or from it down',
+    about: 'print every change to a node or its subtree',
     flags: { '-m <mode>': 'PERSISTENT or PERSISTENT_RECURSIVE; default: the second' },
     run: async ({ client, signal, watch }, [path = ''], { m = 'PERSISTENT_RECURSIVE' }) => {
       if (m !== 'PERSISTENT' && m !== 'PERSISTENT_RECURSIVE') {
@@ -210,7 +210,7 @@ const operations: Readonly<Record<string, Operation>> = {
   },
   removewatches: {
     words: '<path>',
-    about: "end this session's watches of a node",
+    about: "remove this session's watches on a node",
     flags: {
       '-c': 'only of its children',
       '-d': 'only of its data',

@@ -161,7 +161,7 @@ const refusals: Partial<Readonly<Record<ZkError['code'], string>>> = {
   NoChildrenForEphemerals: 'Ephemerals cannot have children',
   BadVersion: 'The node has another version',
   NoAuth: 'Insufficient permission',
-  NotReadOnly: 'The server has no leader, and answers reads only',
+  NotReadOnly: 'The server has no leader, and serves only reads',
   InvalidAcl: 'Acl is not valid',
   AuthFailed: 'The server refused this identity',
   BadArguments: 'Arguments are not valid',
@@ -170,7 +170,7 @@ const refusals: Partial<Readonly<Record<ZkError['code'], string>>> = {
     'The server does not support this, or it is not enabled there (a TTL needs extendedTypesEnabled=true in zoo.cfg)',
   ReconfigDisabled:
     'Reconfiguration is not enabled: set reconfigEnabled=true in zoo.cfg on all servers',
-  ReconfigInProgress: 'Another change of the members is in progress: try again when it has ended',
+  ReconfigInProgress: 'Another reconfiguration is in progress: try again when it has finished',
   NewConfigNoQuorum:
     'No quorum of the new members follows the leader: start the new servers first, and try again',
   QuotaExceeded: 'The quota would be exceeded (listquota shows it)',

@@ -8,15 +8,18 @@ import type { ClientOptions } from './client-command.ts';
 export function declareClient(program: Command, act: Act): void {
   const client = program
     .command('client')
-    .description('read and change what ZooKeeper servers hold, with the commands of zkCli')
+    .description('read and write ZooKeeper data with the commands of zkCli')
     .argument('[address]', 'host:port,host:port/chroot', DEFAULT_ADDRESS)
-    .argument('[command...]', 'such as ls -s /; without one: from the terminal or a pipe')
+    .argument(
+      '[command...]',
+      'a command, such as ls -s /; default: read commands from standard input',
+    )
     // What follows the address belongs to the command.
     .passThroughOptions()
-    .option('--timeout <duration>', 'longest wait for a session and for each answer', '10s')
+    .option('--timeout <duration>', 'timeout for connecting and for each response', '10s')
     .option(
       '-r, --read-only',
-      'accept a server without a leader, which answers reads with old data',
+      'allow connecting to a read-only server, which has no leader and may return stale data',
     )
     .option('--json', 'print one line of JSON for each command');
   addOnUse(client, async () => {

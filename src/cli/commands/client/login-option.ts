@@ -7,7 +7,7 @@ import { readLoginSection } from '../../../server/runtime/config/jaas.ts';
 
 export const loginOption = [
   '--login <file>',
-  'authenticate by SASL, with the section Client of a JAAS file as for zkCli.sh',
+  'authenticate with SASL, using the Client section of a JAAS file, as zkCli.sh does',
 ] as const;
 
 const EXAMPLE =

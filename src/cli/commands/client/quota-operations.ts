@@ -24,7 +24,7 @@ const limitNames = Object.entries(limitOf) as Array<[keyof typeof limitOf, keyof
 export const quotaOperations: Readonly<Record<string, Operation>> = {
   setquota: {
     words: '<path>',
-    about: 'limit a node and all nodes below it',
+    about: 'set a quota on a node and its subtree',
     flags: {
       '-n <nodes>': 'number of nodes; above it the servers log a warning',
       '-b <bytes>': 'bytes of data; above it the servers log a warning',
@@ -47,7 +47,7 @@ export const quotaOperations: Readonly<Record<string, Operation>> = {
   },
   listquota: {
     words: '<path>',
-    about: 'print the quota of a node, and what it has',
+    about: 'print the quota and current usage of a node',
     run: async (context, [path = '']) => {
       const quota = await read(context, limitsPath(path));
       if (quota === undefined) throw withoutQuota(path);

@@ -5,10 +5,10 @@ import { messageOf } from '../../../base/thrown.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
 
 export const tlsOptions = [
-  ['--tls', 'encrypt, and trust the authorities that Node.js trusts'],
-  ['--tls-ca <file>', 'encrypt, and trust the authorities in this PEM file'],
-  ['--tls-cert <file>', 'PEM file with a certificate for servers that ask for one'],
-  ['--tls-key <file>', 'PEM file with its private key; default: the file of --tls-cert'],
+  ['--tls', 'connect with TLS, using the default CA certificates of Node.js'],
+  ['--tls-ca <file>', 'connect with TLS, using the CA certificates in this PEM file'],
+  ['--tls-cert <file>', 'PEM file with a client certificate, for servers that require one'],
+  ['--tls-key <file>', "PEM file with the client's private key; default: the --tls-cert file"],
 ] as const;
 
 export interface TlsOptions {

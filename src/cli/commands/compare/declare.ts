@@ -9,19 +9,19 @@ export function declareCompare(program: Command, act: Act): void {
     .description('compare service registries under the same operations and the same fault')
     .option(
       '--systems <names>',
-      'umpire, apache, registry, or files of yours; default: umpire,registry',
+      'systems to compare: umpire, apache, registry, or your own files; default: umpire,registry',
     )
-    .option('--workload <name>', 'discovery, the only one so far')
-    .option('--nemesis <name>', 'one fault; default: partition-halves')
+    .option('--workload <name>', 'workload to run; only discovery is supported')
+    .option('--nemesis <name>', 'the fault to inject; default: partition-halves')
     .option(
       '--world <name>',
-      `${worldNames.join(', ')}; default: simulation, if all can be simulated`,
+      `${worldNames.join(', ')}; default: simulation if every system supports it`,
     )
-    .option('--nodes <count>', 'servers of each system; default: 3')
+    .option('--nodes <count>', 'number of servers in each system; default: 3')
     .option('--seed <hex>', 'random seed; default: random')
     .option(
       '--time-limit <duration>',
-      'length of each run; default: 15m simulated, 30s on real servers',
+      'length of each run; default: 15m in simulation, 30s on real servers',
     )
     .action((options: CompareOptions & OutputOptions) =>
       act(

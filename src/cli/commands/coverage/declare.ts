@@ -7,17 +7,17 @@ import { asTool, runTool } from '../../shared/tools.ts';
 export function declareCoverage(program: Command, act: Act): void {
   output(program.command('coverage', asTool))
     .description(
-      "print the lines of server and client that the main job's simulated plans never execute",
+      "list the server and client source lines that the main job's simulated runs never execute",
     )
     .option('--seed <hex>', 'random seed of the plans', '5eed')
-    .option('--runs <count>', 'only so many random plans; default: all plans of the job')
+    .option('--runs <count>', 'run only this many random plans; default: all plans of the job')
     .option('--workload <names>', 'workloads of the random plans; default: all')
-    .option('--nemesis <names>', 'only these faults; default: all')
+    .option('--nemesis <names>', 'inject only these faults; default: all')
+    .option('--full', 'measure the full main job, including its real servers and verdicts')
     .option(
-      '--full',
-      'run the full main job, with its real servers and its verdicts, and count its lines',
+      '--max-missed <lines>',
+      'report NOT EXERCISED if more than this many lines are never executed',
     )
-    .option('--max-missed <lines>', 'end as not exercised if more lines are never executed')
     .action((options: CoverageOptions & OutputOptions) =>
       act(
         (shell) =>

@@ -5,10 +5,12 @@ import type { EnsembleOptions } from './ensemble-command.ts';
 
 export function declareEnsemble(program: Command, act: Act): void {
   output(program.command('ensemble'))
-    .description('run temporary servers for tests in any language, with faults on demand by HTTP')
-    .option('--servers <count>', 'how many servers', '3')
-    .option('--port <number>', 'port for HTTP on 127.0.0.1; 0 takes a free one', '0')
-    .option('--set <key=value...>', 'settings of zoo.cfg')
+    .description(
+      'start a temporary ensemble for tests in any language, with an HTTP API to inject faults',
+    )
+    .option('--servers <count>', 'number of servers', '3')
+    .option('--port <number>', 'port of the HTTP API on 127.0.0.1; 0 picks a free port', '0')
+    .option('--set <key=value...>', 'zoo.cfg settings for the servers')
     .action((options: EnsembleOptions & OutputOptions) =>
       act(
         async (shell) => (await import('./ensemble-command.ts')).ensembleCommand(options, shell),

@@ -6,7 +6,10 @@ import type { ImageCommandOptions } from './image-command.ts';
 export function declareImage(program: Command, act: Act): void {
   output(program.command('image'))
     .description('build the missing container images')
-    .option('--base <image>', 'an image that has node; host: pack one from this host')
+    .option(
+      '--base <image>',
+      'base image that contains Node.js, or "host" to build the base image from this machine',
+    )
     .action((options: ImageCommandOptions & OutputOptions) =>
       act(
         async (shell) => (await import('./image-command.ts')).imageCommand(options, shell),

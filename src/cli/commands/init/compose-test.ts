@@ -103,7 +103,7 @@ export async function composeTest(
   const services = nodes.map((name) => file.services[name] as ComposeService);
   const system = [
     `compose: ${inspect(basename(path))},`,
-    '// These get the clients and the faults. Other services run beside them.',
+    '// These services get the clients and the faults. The other services also run.',
     `nodes: [${nodes.map((name) => inspect(name)).join(', ')}],`,
   ];
   const steps: string[] = [];

@@ -6,11 +6,11 @@ import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 export function declareInit(program: Command, act: Act): void {
   output(program.command('init'))
     .description(
-      'write a test file for the application in this folder, or an example if there is none',
+      'create a test file for the application in this folder, or an example if none is found',
     )
     .argument(
       '[file]',
-      'where to write it, or a Compose file, package.json, pyproject.toml, requirements.txt or manage.py to write it for',
+      'the test file to create, or the project file to create it from: a Compose file, package.json, pyproject.toml, requirements.txt or manage.py',
       DEFAULT_SYSTEM_FILE,
     )
     .action((file: string, options: OutputOptions) =>

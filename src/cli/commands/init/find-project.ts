@@ -19,7 +19,7 @@ function testOfPythonFile(path: string): ProjectTest {
   throw new UsageError({
     code: 'no-python-application',
     what: existsSync(path)
-      ? `No application of Django, Flask or FastAPI was found beside ${path}.`
+      ? `No application of Django, Flask or FastAPI was found next to ${path}.`
       : `${path} does not exist.`,
     next: 'Run the command in the folder of the application, or write the test as in docs/guides/python.md in the package.',
   });

@@ -6,7 +6,7 @@ export function declareList(program: Command, act: Act): void {
   output(program.command('list'))
     .description('list workloads, faults, checkers, goals, known bugs and models')
     .argument('[topic]', 'workloads, nemeses, checkers, goals, zoo or models')
-    .argument('[file]', 'for nemeses: a test file, whose own faults are listed too')
+    .argument('[file]', 'with nemeses: a test file whose custom faults are also listed')
     .action((topic: string | undefined, file: string | undefined, options: OutputOptions) =>
       act(
         async (shell) => (await import('./list-command.ts')).listCommand(topic, shell, file),

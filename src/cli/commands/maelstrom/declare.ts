@@ -19,7 +19,7 @@ export function declareMaelstrom(program: Command, act: Act): void {
   });
   test
     .description('run a workload against your node; arguments after -- go to the node')
-    .option('--log-stderr', 'show what nodes write to their standard error')
+    .option('--log-stderr', 'print the standard error output of the nodes')
     .option('--log-net-send', 'show each message when it is sent')
     .option('--log-net-recv', 'show each message when it arrives')
     .option(
@@ -27,7 +27,7 @@ export function declareMaelstrom(program: Command, act: Act): void {
       'name of one node; may be repeated',
       (name: string, names?: readonly string[]) => [...(names ?? []), name],
     )
-    .argument('[args...]', 'arguments of the node')
+    .argument('[args...]', 'arguments to pass to the node program')
     .action((args: string[], options: MaelstromOptions & OutputOptions) =>
       act(
         async (shell) =>
@@ -42,7 +42,9 @@ export function declareMaelstrom(program: Command, act: Act): void {
     for (const { flags, about } of Object.values(taken)) campaign.option(flags, about);
   });
   queueOptions(campaign)
-    .description('share the simulated tests of a node of umpire/node among umpire worker processes')
+    .description(
+      'distribute the simulated tests of an umpire/node module to `umpire worker` processes',
+    )
     .action((options: MaelstromOptions & QueueOptions & OutputOptions) =>
       act(
         async (shell) =>
@@ -52,7 +54,7 @@ export function declareMaelstrom(program: Command, act: Act): void {
     );
   declareServe(maelstrom, act, '8080');
   output(maelstrom.command('workloads'))
-    .description('list the requests that a node gets, and the required replies')
+    .description("list each workload's requests and the replies that a node must send")
     .action((options: OutputOptions) =>
       act(
         async (shell) => (await import('./maelstrom-command.ts')).maelstromWorkloadsCommand(shell),

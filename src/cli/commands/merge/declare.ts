@@ -11,10 +11,13 @@ import type { ConsentOptions } from '../../shared/stored/plan-consent.ts';
 
 export function declareMerge(program: Command, act: Act): void {
   output(program.command('merge'))
-    .description('one verdict and one report from the results of all shards of a job')
-    .argument('<directories...>', 'where --shard wrote its results, or above')
+    .description("combine the results of a job's shards into one verdict and one report")
+    .argument('<directories...>', 'the output directories of the shards, or a parent directory')
     .option(...shrinkBudgetOption)
-    .option(trustOption[0], 'load the test file of shards from elsewhere without asking')
+    .option(
+      trustOption[0],
+      'load the test file of shards from another machine without asking for confirmation',
+    )
     .action((paths: string[], options: ConsentOptions & OutputOptions) =>
       act(
         async (shell) => (await import('./merge-command.ts')).mergeCommand(paths, options, shell),

@@ -14,31 +14,25 @@ import type { ReplayOptions } from './replay-command.ts';
 export function declareReplay(program: Command, act: Act): void {
   takingSeed(
     output(program.command('replay')),
-    'or a run directory, a plan.json, or a link of the playground',
+    'or a run directory, a plan.json file or a playground link',
   )
-    .description('repeat a run from its seed or its stored plan; a simulation repeats exactly')
+    .description('repeat a run from its seed or stored plan; a simulated run repeats exactly')
     .option(
       '--world <name>',
-      `${worldNames.join(', ')}; default: where it ran, or one that fits a bare plan`,
+      `${worldNames.join(', ')}; default: the world of the original run, or for a plan file a world that supports the plan`,
     )
     .option(
       '--times <count>',
-      'how many times on real servers; default: up to 10 in a minute after a violation, up to 10 for a seed, else 1',
+      'number of attempts on real servers; default: up to 10 for a seed, up to 10 within a minute for a stored violation, otherwise 1',
     )
-    .option('--logs', 'print the lines of all nodes, each with its time and node')
+    .option('--logs', 'print the log output of all nodes, with the time and node of each line')
     .option(
       '--inspect',
-      "in simulation: wait for Chrome's or VS Code's debugger, and drop all time limits",
+      'in simulation: wait for a debugger (Chrome or VS Code) to attach, and disable all time limits',
     )
-    .option(
-      '--inspect-port <port>',
-      'the port for the debugger, or 0 for a free one; default: 9229',
-    )
-    .option(
-      '--break-at <time>',
-      'stop the debugger in your code at this simulated time, such as 13.4s',
-    )
-    .option('--node <id>', 'with --break-at: stop only in this node')
+    .option('--inspect-port <port>', 'debugger port; 0 picks a free port; default: 9229')
+    .option('--break-at <time>', 'break in your code at this simulated time, such as 13.4s')
+    .option('--node <id>', 'with --break-at: break only in this node')
     .option(...trustOption)
     .action((run: string, words: string[], options: ReplayOptions & OutputOptions) =>
       act(

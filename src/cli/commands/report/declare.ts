@@ -5,8 +5,8 @@ import { LATEST } from '../../shared/defaults.ts';
 
 export function declareReport(program: Command, act: Act): void {
   output(program.command('report'))
-    .description('write the reports of stored runs and jobs again')
-    .argument('[run]', 'the directory of a run or a job, or one that holds several', LATEST)
+    .description('regenerate the reports of stored runs and jobs')
+    .argument('[run]', 'the directory of a run or a job, or a parent directory', LATEST)
     .action((run: string, options: OutputOptions) =>
       act(
         async (shell) => (await import('./report-command.ts')).reportCommand(run, shell),

@@ -10,7 +10,7 @@ export function declareRun(program: Command, act: Act): void {
   addOnUse(command, async () => (await import('./run-or-test.ts')).addSharedOptions(command));
   command
     .description(
-      'run workloads under faults; without options: the short main job with its three verdicts',
+      'test the built-in ZooKeeper-compatible server; without options, runs the short main job',
     )
     .action((options: SharedOptions & OutputOptions) =>
       act(

@@ -49,12 +49,12 @@ export async function runAndPrintJob(
   const request = { ...drawn, seed: first ?? drawn.seed };
   const { world, seed, isFromModel } = request;
   await enterWorld(world ?? 'process');
-  const where = world === undefined ? '' : ` in the world ${world}`;
+  const where = world === undefined ? '' : ` in the ${world} world`;
   const other = isSeedGiven(options.seed) ? 'given' : 'new';
   const origin =
     first === undefined
       ? other
-      : 'from the sources; after a pass or a violation, jobs draw new ones';
+      : 'from the sources; after a pass or a violation, jobs use random seeds';
   shell.progress.line(
     `Testing Umpire's ZooKeeper server ${readVersion()}${where}; seed ${seed} (${origin})`,
   );
@@ -97,7 +97,7 @@ function describeJob({ models, times, notes }: JobDetails, totalMs: number): str
     '',
     'Models',
     ...models.map(({ model, sentence }) => `  ${model.padEnd(7)} ${sentence}`),
-    `Time: ${seconds(totalMs)}${lanes.includes('simulation') && lanes.includes('real servers') ? ', with the simulation beside the real servers' : ''}`,
+    `Time: ${seconds(totalMs)}${lanes.includes('simulation') && lanes.includes('real servers') ? ', with the simulation and the real servers in parallel' : ''}`,
     ...lanes,
     ...notes,
   ];

@@ -17,15 +17,15 @@ const builtInOptions = Object.entries({ ...runFlags, ...runOptions }).filter(
 /** The help of `test` for the options that mean more to `run`. */
 const FOR_TEST_FILES: Readonly<Record<string, string>> = {
   world:
-    'simulation, process, namespace or container; default: container if the nodes need Docker, else namespace where possible, else process',
-  workload: 'workloads of the file, with commas; default: all',
-  without: 'faults or families to leave out, also of a script, such as kill-all,db-kill',
-  nodes: 'nodes of the cluster; default: 3, or random with many simulated runs',
-  seed: 'hex digits, or random; default: random',
+    'where the nodes run: simulation, process, namespace or container; default: container if the nodes need Docker, otherwise namespace if available, otherwise process',
+  workload: 'comma-separated workloads from the test file; default: all',
+  without: 'faults or fault families to skip, even in a script, such as kill-all,db-kill',
+  nodes: 'number of nodes; default: 3, or random for many simulated runs',
+  seed: 'seed in hexadecimal, or "random"; default: random',
   timeLimit:
-    'length of one run, without waits for the system; default: 90s with the default faults, else 10s, or random with many simulated runs',
+    'length of one run, not counting waits for the system to recover; default: 90s with the default faults, otherwise 10s, or random for many simulated runs',
   failoverTime:
-    'longest time until another node leads, or never; some faults wait up to twice as long; default: 45s',
+    'longest time to elect a new leader, or "never" for a fixed leader; some faults wait up to twice as long; default: 45s',
 };
 
 const ONLY_FOR_FILES = [
@@ -37,11 +37,11 @@ const ONLY_FOR_FILES = [
 export function addSharedOptions(command: Command): void {
   const isTest = command.name() === 'test';
   const groups = {
-    [isTest ? 'For the runs:' : 'For every system:']: Object.entries(testOptions).filter(
+    [isTest ? 'Run options:' : 'Options for any system:']: Object.entries(testOptions).filter(
       ([name]) => !(name in connectOptions),
     ),
-    'For ZooKeeper servers that Umpire starts:': isTest ? [] : builtInOptions,
-    'For a cluster that runs already:': Object.entries(connectOptions),
+    'Options for ZooKeeper servers that Umpire starts:': isTest ? [] : builtInOptions,
+    'Options for a running cluster:': Object.entries(connectOptions),
   };
   for (const [heading, options] of Object.entries(groups)) {
     command.optionsGroup(heading);

@@ -6,8 +6,8 @@ import type { ServeOptions } from './serve-command.ts';
 
 export function declareServe(program: Command, act: Act, port: string = DEFAULT_PORT): void {
   output(program.command('serve'))
-    .description('show stored runs in a browser, on this host only')
-    .option('--port <number>', 'port on the loopback address; 0: any free one', port)
+    .description('browse stored runs in a web browser; listens on localhost only')
+    .option('--port <number>', 'port to listen on; 0 picks a free port', port)
     .action((options: ServeOptions & OutputOptions) =>
       act(
         async (shell) => (await import('./serve-command.ts')).serveCommand(options, shell),

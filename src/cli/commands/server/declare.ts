@@ -8,18 +8,18 @@ import type { ServerStartOptions } from './server-command.ts';
 export function declareServer(program: Command, act: Act): void {
   const server = program
     .command('server')
-    .description('run ZooKeeper servers in the background, on this machine');
+    .description('run ZooKeeper-compatible servers in the background on this machine');
   const path = [
     '[path]',
-    'a zoo.cfg, or a directory for servers of its own',
+    "a zoo.cfg file, or a directory in which Umpire keeps the servers' configuration and data",
     DEFAULT_DIRECTORY,
   ] as const;
   output(server.command('start'))
-    .description('start a server, or an ensemble; makes the directory if it does not exist')
+    .description('start a server or an ensemble, creating the directory if needed')
     .argument(...path)
-    .option('--servers <count>', 'how many new servers; default: 1')
-    .option('--observers <count>', 'how many more without a vote; default: 0')
-    .option('--port <number>', 'port of the first new server for clients; default: 2181')
+    .option('--servers <count>', 'number of servers to create; default: 1')
+    .option('--observers <count>', 'number of additional non-voting servers; default: 0')
+    .option('--port <number>', 'client port of the first new server; default: 2181')
     .action((file: string, options: ServerStartOptions & OutputOptions) =>
       act(
         async (shell) =>
@@ -28,10 +28,10 @@ export function declareServer(program: Command, act: Act): void {
       ),
     );
   const others = {
-    stop: { about: 'stop the servers; their data stays', run: 'serverStopCommand' },
+    stop: { about: 'stop the servers and keep their data', run: 'serverStopCommand' },
     restart: { about: 'stop and start the servers', run: 'serverRestartCommand' },
     status: {
-      about: 'show the servers; exits with 1 if one does not serve',
+      about: 'show the status of the servers; exits with 1 if any server is not serving',
       run: 'serverStatusCommand',
     },
   } as const;
@@ -49,11 +49,17 @@ export function declareServer(program: Command, act: Act): void {
 function addServerData(server: Command, act: Act): void {
   output(server.command('export'))
     .description(
-      'make a backup file from snapshots and logs, such as those that a restore replaced',
+      'create a backup file from snapshots and logs, such as the files that a restore replaced',
     )
-    .argument('<directory>', 'aside.N.CAUSE, or version-2 of a stopped server')
-    .requiredOption('--to <file>', 'the new backup')
-    .option('--logs <directory>', 'the directory of the same name in dataLogDir')
+    .argument(
+      '<directory>',
+      'an aside.N.CAUSE directory, or the version-2 directory of a stopped server',
+    )
+    .requiredOption('--to <file>', 'the backup file to create')
+    .option(
+      '--logs <directory>',
+      'the matching directory in dataLogDir, if the logs are stored separately',
+    )
     .action((directory: string, options: ExportOptions & OutputOptions) =>
       act(
         async (shell) =>
@@ -63,11 +69,11 @@ function addServerData(server: Command, act: Act): void {
     );
   output(server.command('check'))
     .description(
-      'examine the data of a stopped server, as its next start would, and change nothing',
+      'check the data of a stopped server as its next start would, without changing anything',
     )
     .argument(
       '[path]',
-      'a zoo.cfg, a data directory, or a directory of server start',
+      'a zoo.cfg file, a data directory, or a directory created by `server start`',
       DEFAULT_DIRECTORY,
     )
     .action((path: string, options: OutputOptions) =>
@@ -78,7 +84,7 @@ function addServerData(server: Command, act: Act): void {
     );
   output(server.command('salvage'))
     .description(
-      'keep the data of a stopped server up to its first damaged place; the old files are set aside',
+      "recover a stopped server's data up to the first corruption; the original files are moved aside",
     )
     .argument('<path>', 'the zoo.cfg of the server')
     .action((path: string, options: OutputOptions) =>
@@ -88,8 +94,8 @@ function addServerData(server: Command, act: Act): void {
       ),
     );
   output(server.command('print'))
-    .description('print a transaction log or a snapshot; data and ACLs are left out')
-    .argument('<file>', 'a log or a snapshot of a directory version-2, or a backup')
+    .description('print a transaction log or a snapshot, without znode data and ACLs')
+    .argument('<file>', 'a log or snapshot file from a version-2 directory, or a backup file')
     .action((file: string, options: OutputOptions) =>
       act(
         async (shell) => (await import('./data-command.ts')).serverPrintCommand(file, shell),

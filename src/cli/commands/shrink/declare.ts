@@ -11,12 +11,12 @@ import {
 import type { ShrinkOptions } from './shrink-command.ts';
 
 export function declareShrink(program: Command, act: Act): void {
-  takingSeed(output(program.command('shrink')), 'or a run directory or a plan.json')
+  takingSeed(output(program.command('shrink')), 'or a run directory or a plan.json file')
     .description('find the smallest plan that still fails in the same way')
     .option('--budget <duration>', 'time limit; default: 1m in simulation, 5m on real nodes')
     .option(
       '--world <name>',
-      'for a test file; default: the simulation if it fails there, else where it ran',
+      'for a test file: the world to shrink in; default: simulation if the failure reproduces there, otherwise the original world',
     )
     .option(...trustOption)
     .action((run: string, words: string[], options: ShrinkOptions & OutputOptions) =>

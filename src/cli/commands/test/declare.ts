@@ -11,9 +11,12 @@ export function declareTest(program: Command, act: Act): void {
   addOnUse(command, async () => (await import('../run/run-or-test.ts')).addSharedOptions(command));
   command
     .description(
-      'test your own system under faults, as a file describes it, or a cluster that runs already',
+      'test your system under faults, as described by a test file, or test a running cluster',
     )
-    .argument('[file]', `TypeScript or JavaScript; default: ${DEFAULT_SYSTEM_FILE}`)
+    .argument(
+      '[file]',
+      `the test file, in TypeScript or JavaScript; default: ${DEFAULT_SYSTEM_FILE}`,
+    )
     .action((file: string | undefined, options: SharedOptions & OutputOptions) =>
       act(
         async (shell) =>

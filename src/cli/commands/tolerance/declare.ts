@@ -6,13 +6,24 @@ import type { ToleranceOptions } from './tolerance-command.ts';
 
 export function declareTolerance(program: Command, act: Act): void {
   triage(output(program.command('tolerance')))
-    .description('observe how many servers may fail, and compare with the model')
-    .option('--world <names>', 'such as simulation,process; default: simulation')
-    .option('--sizes <sizes>', 'servers of the ensembles, as 1..8 or 3,5; default: 3..4')
-    .option('--all', 'all worlds that this host has, and 1 to 8 servers; some minutes')
+    .description(
+      'measure how many server failures an ensemble tolerates, and compare with the model',
+    )
+    .option(
+      '--world <names>',
+      'comma-separated worlds, such as simulation,process; default: simulation',
+    )
+    .option('--sizes <sizes>', 'ensemble sizes, such as 1..8 or 3,5; default: 3..4')
+    .option(
+      '--all',
+      'use every world that this host supports, with 1 to 8 servers; takes several minutes',
+    )
     .option('--seed <hex>', 'random seed; default: random')
-    .option('--zoo <ids>', 'known bugs to plant in a copy of the sources; see list')
-    .option('--plans', 'write the patterns of crashes and partitions as plans instead')
+    .option(
+      '--zoo <ids>',
+      'known bugs to plant in a copy of the source code; see `umpire list zoo`',
+    )
+    .option('--plans', 'run the crash and partition patterns as ordinary test plans')
     .option('--share <count>', 'how many of these plans run on real servers')
     .action((options: ToleranceOptions & OutputOptions) =>
       act(

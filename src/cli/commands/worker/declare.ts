@@ -5,12 +5,12 @@ import type { WorkerCommandOptions } from './worker-command.ts';
 
 export function declareWorker(program: Command, act: Act): void {
   output(program.command('worker'))
-    .description('do runs of campaigns, until Ctrl-C')
-    .argument('[file]', 'the test file or Maelstrom node whose campaigns it may run too')
+    .description('execute runs for campaigns until you press Ctrl-C')
+    .argument('[file]', 'a test file or Maelstrom node whose campaigns this worker may also run')
     .option(...redisOption)
     .option(
       '--lease <duration>',
-      'others take the runs of this worker if it is silent so long',
+      "time without a heartbeat after which other workers take over this worker's runs",
       '30s',
     )
     .action((file: string | undefined, options: WorkerCommandOptions & OutputOptions) =>

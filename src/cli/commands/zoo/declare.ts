@@ -13,15 +13,20 @@ export function declareZoo(program: Command, act: Act): void {
     .command('zoo')
     .description('plant known bugs and check that the harness finds them');
   output(zoo.command('matrix', { isDefault: true, ...asTool }))
-    .description('plant each bug and look for it with the plans of the full job: an hour for all')
-    .argument('[ids...]', 'ids of bugs; see list')
+    .description(
+      'plant each bug and search for it with the plans of the full job; all bugs take about an hour',
+    )
+    .argument('[ids...]', 'bug ids; see `umpire list zoo`')
     .option('--budget <duration>', 'time limit for each bug; default: none')
-    .option('--runs <count>', 'how many runs for each bug at most; default: all plans of the job')
+    .option('--runs <count>', 'maximum number of runs for each bug; default: all plans of the job')
     .option('--seed <hex>', 'random seed of the plans', '1')
-    .option('--workload <names>', 'only these workloads; default: those of the default job')
-    .option('--nemesis <names>', 'only these faults; default: all')
-    .option('--nodes <count>', 'servers of each ensemble; default: drawn')
-    .option('--resume', 'continue: keep what was found, and go on where the last search ended')
+    .option(
+      '--workload <names>',
+      'run only these workloads; default: the workloads of the main job',
+    )
+    .option('--nemesis <names>', 'inject only these faults; default: all')
+    .option('--nodes <count>', 'number of servers in each ensemble; default: random')
+    .option('--resume', 'keep the earlier results and continue where the last search stopped')
     .action((ids: string[], options: KillMatrixOptions & OutputOptions) =>
       act(
         (shell) =>
@@ -37,15 +42,15 @@ export function declareZoo(program: Command, act: Act): void {
     );
   output(zoo.command('mutants', asTool))
     .description(
-      'draw mechanical mutants of server and client, and count those that the default plans find: half an hour',
+      'generate random mutants of the server and client, and count how many the default plans detect; takes about half an hour',
     )
-    .option('--count <count>', 'how many mutants', '100')
+    .option('--count <count>', 'number of mutants', '100')
     .option('--seed <hex>', 'random seed of the mutants and the plans; default: random')
-    .option('--path <prefix>', 'only files whose path begins so, such as src/server/core/zab')
     .option(
-      '--runs <count>',
-      'only so many random plans in simulation; default: all plans of the job',
+      '--path <prefix>',
+      'mutate only files whose path starts with this prefix, such as src/server/core/zab',
     )
+    .option('--runs <count>', 'simulate only this many random plans; default: all plans of the job')
     .action((options: MutantsOptions & OutputOptions) =>
       act(
         (shell) =>
@@ -56,8 +61,10 @@ export function declareZoo(program: Command, act: Act): void {
       ),
     );
   output(zoo.command('shrink'))
-    .description('shrink a plan that finds each bug, and print how small it gets, and how fast')
-    .argument('[ids...]', 'ids of bugs; default: all that the kill matrix found')
+    .description(
+      'shrink a failing plan for each bug, and print the resulting size and the time taken',
+    )
+    .argument('[ids...]', 'bug ids; default: all bugs that the kill matrix found')
     .option('--budget <duration>', 'time limit for each plan', '20s')
     .action((ids: string[], options: ZooShrinkOptions & OutputOptions) =>
       act(
@@ -68,11 +75,11 @@ export function declareZoo(program: Command, act: Act): void {
     );
   output(zoo.command('run'))
     .description(
-      'plant bugs and find each with a run that was chosen for it; default: all that have one',
+      'plant bugs and detect each with a run that is known to expose it; default: all bugs that have such a run',
     )
-    .argument('[ids...]', 'ids of bugs; see list')
+    .argument('[ids...]', 'bug ids; see `umpire list zoo`')
     .option('--world <name>', worldNames.join(', '), 'simulation')
-    .option('--times <count>', 'how many tries; on real servers')
+    .option('--times <count>', 'number of attempts on real servers')
     .action((ids: string[], options: ZooOptions & OutputOptions) =>
       act(
         async (shell) => (await import('./zoo-command.ts')).zooCommand(ids, options, shell),

@@ -10,16 +10,20 @@ import { TEST_PREFIX } from '../../../systems/zookeeper/hosts/test-prefix.ts';
 export const connectOptions = {
   connect: {
     flags: '--connect <addresses>',
-    about: 'test a cluster that runs already: host:port of every node, with commas',
+    about: 'test a running cluster: the host:port of every node, separated by commas',
   },
   path: {
     flags: '--path <path>',
-    about: `with --connect: ZooKeeper's node for the test; default: /${TEST_PREFIX}…`,
+    about: `with --connect: the znode under which a ZooKeeper test works; default: /${TEST_PREFIX}…`,
   },
-  kill: { flags: '--kill <command>', about: 'with --connect: kills {node}' },
-  start: { flags: '--start <command>', about: 'starts it again; default: it starts by itself' },
-  pause: { flags: '--pause <command>', about: 'with --connect: suspends {node}' },
-  resume: { flags: '--resume <command>', about: 'ends --pause' },
+  kill: { flags: '--kill <command>', about: 'with --connect: shell command that kills {node}' },
+  start: {
+    flags: '--start <command>',
+    about:
+      'with --kill: shell command that restarts {node}; default: wait for the node to restart by itself',
+  },
+  pause: { flags: '--pause <command>', about: 'with --connect: shell command that pauses {node}' },
+  resume: { flags: '--resume <command>', about: 'with --pause: shell command that resumes {node}' },
 };
 export type ConnectOptions = { readonly [Name in keyof typeof connectOptions]?: string };
 

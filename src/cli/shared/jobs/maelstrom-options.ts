@@ -36,22 +36,22 @@ export const maelstromOptions = {
   bin: { flags: '--bin <file>', about: 'program that runs one node' },
   nodeCount: {
     flags: '--node-count <count>',
-    about: 'how many nodes, named from n0 on; default: 5',
+    about: 'number of nodes, named n0, n1 and so on; default: 5',
   },
   nodes: {
     flags: '--nodes <names>',
-    about: 'names of the nodes, with commas; --node-count overrides it',
+    about: 'comma-separated node names; --node-count overrides this option',
   },
-  nodesFile: { flags: '--nodes-file <file>', about: 'names of the nodes, one in each line' },
+  nodesFile: { flags: '--nodes-file <file>', about: 'file with one node name per line' },
   testCount: {
     flags: '--test-count <count>',
-    about: 'how many tests; stops at the first that does not pass',
+    about: 'number of tests to run; stops at the first test that does not pass',
   },
   timeLimit: { flags: '--time-limit <seconds>', about: 'how long requests are sent; default: 60' },
-  rate: { flags: '--rate <number>', about: 'requests a second, 0 for none; default: 5' },
+  rate: { flags: '--rate <number>', about: 'requests per second, or 0 to send none; default: 5' },
   concurrency: {
     flags: '--concurrency <count>',
-    about: 'clients, or clients for each node such as 4n; default: 1n',
+    about: 'number of clients, or clients per node, such as 4n; default: 1n',
   },
   latency: { flags: '--latency <ms>', about: 'mean latency between nodes; default: 0' },
   latencyDist: { flags: '--latency-dist <name>', about: distributions.join(', ') },
@@ -61,34 +61,34 @@ export const maelstromOptions = {
   },
   nemesisInterval: {
     flags: '--nemesis-interval <seconds>',
-    about: 'mean time from a fault to its end, and to the next fault',
+    about: 'average length of a fault, and average time between faults',
   },
   topology: { flags: '--topology <name>', about: `for broadcast: ${topologyNames.join(', ')}` },
   consistencyModels: {
     flags: '--consistency-models <names>',
-    about: 'what transactions must satisfy; default: strict-serializable',
+    about: 'consistency models that transactions must satisfy; default: strict-serializable',
   },
   availability: {
     flags: '--availability <share>',
-    about: 'share of requests that must succeed: from 0 to 1, or total',
+    about: 'fraction of requests that must succeed, from 0 to 1, or "total"',
   },
-  keyCount: { flags: '--key-count <count>', about: 'keys in use at the same time' },
+  keyCount: { flags: '--key-count <count>', about: 'number of keys in use at the same time' },
   maxTxnLength: {
     flags: '--max-txn-length <count>',
-    about: 'most operations in a transaction; default: 4',
+    about: 'maximum number of operations in a transaction; default: 4',
   },
   maxWritesPerKey: {
     flags: '--max-writes-per-key <count>',
-    about: 'most writes to one key; default: 16',
+    about: 'maximum number of writes to one key; default: 16',
   },
   seed: { flags: '--seed <hex>', about: 'random seed; default: random' },
   shard: {
     flags: '--shard <i/n>',
-    about: 'only part i of n of the simulated tests; see merge',
+    about: 'run only shard i of n of the simulated tests; see `umpire merge`',
   },
   world: {
     flags: '--world <name>',
-    about: 'process, or simulation for a module that exports a node of umpire/node',
+    about: 'process, or simulation if the node is a module written with umpire/node',
   },
 } as const;
 

@@ -64,7 +64,7 @@ export async function seededPlan(
   const { plan, world } = chosen;
   const mismatch = fitting
     ? undefined
-    : `This code draws the plan ${printedSeed(nameOfPlan(plan, world))}, and not ${seed.seed}@${seed.hash}. ` +
+    : `This code generates the plan ${printedSeed(nameOfPlan(plan, world))}, and not ${seed.seed}@${seed.hash}. ` +
       'Check out the commit of that run and give all its options, or replay its stored plan.json.';
   if (mismatch !== undefined) shell.progress.line(mismatch);
   const drawn = { world, argumentsFor, mismatch };

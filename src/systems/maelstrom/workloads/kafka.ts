@@ -40,7 +40,7 @@ function* readToEnd(start: Offsets): Program<Records> {
 
 export const kafka: Definition = {
   name: 'kafka',
-  title: 'A log for each key, which clients read from committed offsets on',
+  title: 'A log for each key, which clients read starting at their committed offsets',
   draw(prng, { keyCount }) {
     const keys = keysOf(keyCount);
     let next = 0;

@@ -38,7 +38,7 @@ export const contractCheckers = checkersOf<Evidence>(
     'zookeeper-replies': 'replaying all transactions in zxid order gives every reply and Stat',
     'zookeeper-multi': 'a multi happens whole or not at all',
     'zookeeper-sequences': 'sequence numbers under a parent grow and never repeat',
-    'zookeeper-order': 'answers to a session never go back, across reconnects too',
+    'zookeeper-order': 'a session never sees an older state than before, even after reconnecting',
     'zookeeper-own-writes': 'a session reads what it has written',
     'zookeeper-reads':
       'a read is a prefix of the transactions, as new as its header says, and obeys the ACL',
@@ -92,7 +92,8 @@ const ofWires = needing<Evidence>(
     },
     {
       name: 'tap-clients',
-      promise: 'a write is answered after a quorum has acknowledged it on the wire',
+      promise:
+        'a client gets the response to a write only after a quorum has acknowledged it on the wire',
       layer: 'protocol',
       check: ({ plan: { cluster }, wires }) => {
         const { voters, groups } = quorumRuleOf(cluster);

@@ -13,7 +13,8 @@ import { defineChecker, OWN_SERVERS } from './define.ts';
 export const complaints = defineChecker(
   {
     name: 'complaints',
-    promise: 'no server gives up its leader, and no client its server, because of a wrong message',
+    promise:
+      'no server disconnects from its leader, and no client from its server, because of an invalid message',
     layer: 'protocol',
     needs: [OWN_SERVERS],
     items: 'ends of roles and connections',

@@ -14,7 +14,7 @@ import { defineChecker } from './define.ts';
 export const endedSessions = defineChecker(
   {
     name: 'ended-sessions',
-    promise: 'no server answers a session whose end it has applied',
+    promise: 'no server responds to a session after applying the end of that session',
     layer: 'contract',
     items: 'answers in sessions that ended',
     good: 'No server answered a session that had ended',

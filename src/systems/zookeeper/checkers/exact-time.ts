@@ -114,7 +114,8 @@ function lonelyLeader(evidence: Evidence, node: number, span: Span): Anomaly {
 export const keptConnections = defineChecker(
   {
     name: 'kept-connections',
-    promise: 'after the heal no client loses its connection: in simulation, and in the steady run',
+    promise:
+      'after the faults end, no client loses its connection: in simulation, and in the steady run',
     layer: 'progress',
     needs: [{ ...SIMULATION, isMetBy: (seen) => isSteady(seen) || SIMULATION.isMetBy(seen) }],
     items: 'operations',

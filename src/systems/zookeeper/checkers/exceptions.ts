@@ -27,7 +27,7 @@ export function exceptionsIn(log: string): readonly ServerException[] {
 export const exceptions = defineChecker(
   {
     name: 'exceptions',
-    promise: "the logs of Apache's servers show no mistake in their code",
+    promise: "the logs of Apache's servers show no programming errors",
     layer: 'protocol',
     items: 'logs of servers',
     good: 'None shows a mistake of the server',

@@ -30,7 +30,8 @@ interface Wait {
 export const silentPartners = defineChecker(
   {
     name: 'silent-partners',
-    promise: 'a server waits for a silent partner as long as its limits say: in simulation',
+    promise:
+      'a server waits for an unresponsive peer as long as its timeouts specify: in simulation',
     layer: 'protocol',
     needs: [SIMULATION],
     items: 'waits of servers',

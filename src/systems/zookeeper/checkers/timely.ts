@@ -30,7 +30,7 @@ export const timelyService = defineChecker(
   {
     name: 'timely-service',
     promise:
-      'servers that no fault touches, and that are a connected quorum, commit and answer within a bound: in simulation',
+      'a connected quorum of servers without faults commits and responds within a time limit: in simulation',
     layer: 'progress',
     needs: [SIMULATION],
     items: 'times with a healthy quorum',

@@ -106,7 +106,7 @@ export const trueReasons = defineChecker(
   {
     name: 'true-reasons',
     promise:
-      'a server closes a connection or refuses a request only for a reason that is true: in simulation',
+      'the reason that a server gives for closing a connection or refusing a request is true: in simulation',
     layer: 'contract',
     needs: [SIMULATION],
     items: 'closings and refusals',

@@ -26,7 +26,7 @@ function hadFault(evidence: Evidence, span: Span, effects: readonly Effect[]): b
 export const joinedLearners = defineChecker(
   {
     name: 'joined-learners',
-    promise: 'a server that has joined its leader stays, unless a fault parts them: in simulation',
+    promise: 'a server stays connected to its leader unless a fault separates them: in simulation',
     layer: 'progress',
     needs: [SIMULATION],
     items: 'servers that joined',

@@ -169,9 +169,9 @@ describe('the text of a refusal', () => {
 });
 
 test.each([
-  [{ draw: () => ({ f: 'add', amount: 1 }) }, 'its result has the member `amount`'],
-  [{ draw: (_, id) => ({ f: 'add', id }) }, 'its result has the member `id`'],
-  [{ final: [{ f: 'add', keys: ['a'] }] }, 'of the workload own has the member `keys`'],
+  [{ draw: () => ({ f: 'add', amount: 1 }) }, 'its result has the property `amount`'],
+  [{ draw: (_, id) => ({ f: 'add', id }) }, 'its result has the property `id`'],
+  [{ final: [{ f: 'add', keys: ['a'] }] }, 'of the workload own has the property `keys`'],
   [{ draw: () => ({ f: 'add', limitMs: 5 }) }, 'Use `pauseMs` and `timeoutMs` of the workload'],
   [{ final: ['read'] }, 'must be an object with the name of an operation'],
   [{ pauseMs: -5 }, 'pauseMs of the workload own must be a number from 0'],

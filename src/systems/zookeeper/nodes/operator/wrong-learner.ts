@@ -17,7 +17,7 @@ export const wrongLearner: FaultKind = {
   ...operatorFault,
   name: 'wrong-learner',
   family: 'own',
-  title: 'learners with a wrong id, version or first packet dial the leader',
+  title: 'learners connect to the leader with a wrong id, version or first packet',
   needs: [...operatorFault.needs, { of: 'nodes', least: 2 }],
   maxHoldMs: 1000,
   draw: () => ({ target: { pick: 'any' }, params: {} }),
