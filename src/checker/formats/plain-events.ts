@@ -12,6 +12,8 @@ export interface Syntax {
   readonly field: (name: string) => string;
   readonly separator: string;
   readonly atom: string;
+  /** How many levels of lists a value may have. */
+  readonly deepest: number;
 }
 
 /** A double holds every integer with 15 digits. Zero has no sign here, and no integer has a leading zero. */
@@ -24,18 +26,20 @@ export const JSON_SYNTAX: Syntax = {
   field: (name) => `"${name}": ?`,
   separator: ', ?',
   atom: `${INTEGER}|null|${TEXT}`,
+  // `JSON.parse` reads nested lists twice as fast.
+  deepest: 1,
 };
 
 export const EDN_SYNTAX: Syntax = {
   field: (name) => `:${name} `,
   separator: ',? ',
   atom: `${INTEGER}|nil|${TEXT}|:[a-z0-9-]{1,${LONGEST_NAME}}`,
+  deepest: 3,
 };
 
 const FIELDS = ['process', 'type', 'f', 'key', 'value', 'time', 'index'];
 /** A shorter history is read sooner without compiling the expression. */
 const FIRST_LINE = 100;
-const DEEPEST = 3;
 /** `JSON.parse` is faster for a longer list. */
 const MOST_ITEMS = 20;
 const MOST_CACHED = 1024;
@@ -61,7 +65,7 @@ function eventPattern(syntax: Syntax, fields: readonly string[]): RegExp {
     const value =
       name === 'time'
         ? String.raw`0|[1-9]\d{0,20}`
-        : valuePattern(syntax, name === 'value' ? DEEPEST : 0);
+        : valuePattern(syntax, name === 'value' ? syntax.deepest : 0);
     return String.raw`(?:${syntax.field(name)}(${value})(?:${syntax.separator}(?!\})|(?=\})))?`;
   });
   return new RegExp(String.raw`\{${members.join('')}\}`, 'y');

@@ -47,13 +47,19 @@ export function historyReader(format: HistoryFormat, options: ReadOptions = {}):
   return readerInto(format, new Events(options));
 }
 
+/** An unusual event is seldom alone, and trying the reader of usual events on it costs as much as parsing it. */
+const LINES_AFTER_MISS = 16;
+
 export function readerInto(format: HistoryFormat, events: Events): HistoryReader {
   let plain: PlainEvents | undefined;
+  let nextPlainLine = 0;
   const push = (event: Fields | undefined, line: number): void => {
     if (event !== undefined) events.push(event, line);
   };
   const useJson = (text: string, line: number): void => {
-    const usual = plain?.read(text, 0);
+    const isTried = line >= nextPlainLine;
+    const usual = isTried ? plain?.read(text, 0) : undefined;
+    if (isTried && usual === undefined) nextPlainLine = line + LINES_AFTER_MISS;
     // `trim` also removes a byte order mark. Files that were joined have one at the beginning of each.
     const event = usual && plain?.at === text.length ? usual : jsonEvent(text.trim(), line);
     if (event !== undefined) plain ??= PlainEvents.after(JSON_SYNTAX, event, line);

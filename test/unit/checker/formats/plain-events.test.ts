@@ -24,7 +24,7 @@ describe.each([
     parseJson,
   ],
   [
-    '{"index": 20, "type": "ok", "value": [["r", "] ,", null], ["r", 2, []]], "process": 0}',
+    '{"index": 20, "type": "ok", "value": ["r", "] ,", null, 2], "process": 0}',
     JSON_SYNTAX,
     parseJson,
   ],
