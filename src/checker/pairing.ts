@@ -91,8 +91,11 @@ export function operationsIn(history: History): readonly Operation[] {
     const start = history.start[row] as number;
     const node = history.finals?.get(start);
     const entryOf = (at: number, type: OperationType, value: unknown, time = Number.NaN) => {
-      const entry: Draft<HistoryEntry> = { index: at, process, type, f, value, time };
-      if (key !== undefined) entry.key = key;
+      // V8 needs a second allocation for a property that is added later.
+      const entry: Draft<HistoryEntry> =
+        key === undefined
+          ? { index: at, process, type, f, value, time }
+          : { index: at, process, type, f, value, time, key };
       if (typeof name === 'string') entry.processName = name;
       if (history.finals?.has(start) === true) entry.op = 'final';
       if (node !== undefined) Object.assign(entry, nodeFields(node));

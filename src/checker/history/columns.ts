@@ -120,10 +120,12 @@ export class History implements Columns {
   /** Returns the operation as a model sees it. */
   op(index: number): Op {
     const { names, values } = this.dictionaries;
+    const input = values.at(this.input[index] as number);
+    const isEcho = this.output[index] === this.input[index];
     return {
       f: names.list[this.f[index] as number] as string,
-      input: values.at(this.input[index] as number),
-      output: values.at(this.output[index] as number),
+      input,
+      output: isEcho ? input : values.at(this.output[index] as number),
       outcome: outcomeNames[this.outcome[index] as Outcome],
     };
   }

@@ -5,6 +5,7 @@
  * A list is the token of its length, followed by the tokens of its items. A token is a small natural number itself,
  * `-1 - 2 * length` at the beginning of a list, and `-2 - 2 * id` for any other item.
  */
+import { HashIndex, mixed } from './hash-index.ts';
 import { IntList } from './int-list.ts';
 
 /** Numbers for the items that are neither lists nor small natural numbers. */
@@ -25,8 +26,7 @@ export class PackedLists {
   // By list.
   readonly #page = new IntList();
   readonly #begin = new IntList();
-  /** A hash table with linear probing. Each slot has a hash, and the number of a list plus 1. */
-  #slots = new Int32Array(16);
+  readonly #index = new HashIndex();
   /** The list that is being looked up. */
   readonly #tokens = new IntList();
   /** The next token to unpack. */
@@ -36,28 +36,20 @@ export class PackedLists {
     this.#items = items;
   }
 
+  get count(): number {
+    return this.#begin.length;
+  }
+
   /** Equal lists get the same number. New lists are numbered from 0 upward. */
   numberOf(list: readonly unknown[]): number {
     const tokens = this.#tokens;
     tokens.length = 0;
     this.#pack(list);
     let hash = 0;
-    for (let at = 0; at < tokens.length; at++) {
-      hash = Math.imul(hash ^ tokens.at(at), 0x9e3779b1);
-      hash ^= hash >>> 15;
-    }
-    const slots = this.#slots;
-    const mask = slots.length - 2;
-    let slot = hash & mask;
-    for (; slots[slot + 1] !== 0; slot = (slot + 2) & mask) {
-      const known = (slots[slot + 1] as number) - 1;
-      if (slots[slot] === hash && this.#isSame(known)) return known;
-    }
-    const added = this.#store();
-    slots[slot] = hash;
-    slots[slot + 1] = added + 1;
-    if (3 * added > slots.length) this.#growSlots();
-    return added;
+    for (let at = 0; at < tokens.length; at++) hash = mixed(hash, tokens.at(at));
+    const number = this.#index.numberOf(hash, (known) => this.#isSame(known));
+    if (number === this.count) this.#store();
+    return number;
   }
 
   /** A new copy of a list. */
@@ -102,7 +94,7 @@ export class PackedLists {
     return true;
   }
 
-  #store(): number {
+  #store(): void {
     const tokens = this.#tokens;
     let page = this.#pages[this.#pages.length - 1] as Int32Array;
     if (this.#used + tokens.length > page.length) {
@@ -115,21 +107,7 @@ export class PackedLists {
     this.#used += tokens.length;
     this.tokenCount += tokens.length;
     this.#page.push(this.#pages.length - 1);
-    return this.#begin.push(begin);
-  }
-
-  #growSlots(): void {
-    const old = this.#slots;
-    const slots = new Int32Array(2 * old.length);
-    const mask = slots.length - 2;
-    for (let from = 0; from < old.length; from += 2) {
-      if (old[from + 1] === 0) continue;
-      let slot = (old[from] as number) & mask;
-      while (slots[slot + 1] !== 0) slot = (slot + 2) & mask;
-      slots[slot] = old[from] as number;
-      slots[slot + 1] = old[from + 1] as number;
-    }
-    this.#slots = slots;
+    this.#begin.push(begin);
   }
 }
 

@@ -2,6 +2,7 @@
  * Numbers for values, so that a history of a million operations is a few integer arrays. Two values have the
  * same number if they are equal as JSON; the order of an object's keys does not matter.
  */
+import { HashIndex, mixed } from './hash-index.ts';
 import { IntList } from './int-list.ts';
 import { plainNumber } from './numbers.ts';
 import { PackedLists } from './packed-lists.ts';
@@ -14,6 +15,8 @@ export const NULL = 1;
 const SMALL_LIMIT = 1 << 23;
 /** The first lists also stay as they were given, up to this size. So a search of a short history unpacks nothing. */
 const KEPT_TOKENS = 1 << 18;
+/** The texts of the first objects are kept. Those of later objects are written again when they are compared. */
+const KEPT_TEXTS = 1 << 14;
 
 /** The lists among the values. */
 interface Lists {
@@ -30,6 +33,8 @@ export class Values {
   /** Numbers of small natural numbers, because most values in histories are small natural numbers. */
   #small = new Int32Array(256);
   #lists: Lists | undefined;
+  /** The objects that are not in `#byText`, and the id of each. */
+  #objects: { readonly index: HashIndex; readonly ids: IntList } | undefined;
 
   get size(): number {
     return this.#list.length;
@@ -99,8 +104,20 @@ export class Values {
     const text = canonicalText(value);
     const known = this.#byText.get(text);
     if (known !== undefined) return known;
+    if (this.#byText.size >= KEPT_TEXTS) return this.#idOfLaterObject(value, text);
     this.#byText.set(text, this.#list.length);
     return this.#list.push(value) - 1;
+  }
+
+  #idOfLaterObject(value: object, text: string): number {
+    this.#objects ??= { index: new HashIndex(), ids: new IntList() };
+    const { index, ids } = this.#objects;
+    let hash = 0;
+    for (let at = 0; at < text.length; at++) hash = mixed(hash, text.charCodeAt(at));
+    const isSame = (known: number): boolean => canonicalText(this.#list[ids.at(known)]) === text;
+    const number = index.numberOf(hash, isSame);
+    if (number === ids.length) ids.push(this.#list.push(value) - 1);
+    return ids.at(number);
   }
 }
 
@@ -145,7 +162,21 @@ function requireContent(value: object): void {
 
 /** Equal values have equal texts, because the keys of objects are sorted. */
 export function canonicalText(value: unknown): string {
-  return jsonText(value, true);
+  return isCanonical(value) ? JSON.stringify(value) : jsonText(value, true);
+}
+
+/** True for the usual values, whose canonical text `JSON.stringify` writes, and several times faster. */
+function isCanonical(value: unknown): boolean {
+  if (typeof value !== 'object') return typeof value === 'string' || Number.isSafeInteger(value);
+  if (value === null) return true;
+  if (Array.isArray(value)) return value.findIndex((item) => !isCanonical(item)) === -1;
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  let before = '';
+  for (const key in value) {
+    if (key < before || !isCanonical((value as Record<string, unknown>)[key])) return false;
+    before = key;
+  }
+  return true;
 }
 
 /** True if two values are equal. Objects and lists are compared by content, and NaN equals NaN. */

@@ -23,12 +23,12 @@ export function admit(
 ): CheckResult {
   return produced(() => {
     const vocabulary = vocabularyOf(name, renamed);
-    const own: Operation[] = [];
+    const all = fromInitialState(name, operations, { add: renamed?.add });
     const foreign = new Map<string, number>();
-    for (const operation of fromInitialState(name, operations, { add: renamed?.add })) {
-      if (formOf(vocabulary, operation.f) !== undefined) own.push(operation);
-      else foreign.set(operation.f, (foreign.get(operation.f) ?? 0) + 1);
+    for (const { f } of all) {
+      if (formOf(vocabulary, f) === undefined) foreign.set(f, (foreign.get(f) ?? 0) + 1);
     }
+    const own = foreign.size === 0 ? all.slice() : all.filter(({ f }) => !foreign.has(f));
     const rows: Rows = { count: own.length, op: (row) => callOf(own[row] as Operation) };
     const { unfit, late } = fitRows(rows, vocabulary);
     if (unfit !== undefined) {

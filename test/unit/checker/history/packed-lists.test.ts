@@ -21,6 +21,14 @@ const item = fc.constantFrom<unknown>(
 );
 const list = fc.array(fc.oneof(item, fc.array(item, { maxLength: 2 })), { maxLength: 3 });
 
+test('objects keep their numbers after the first ones, whose texts are kept', () => {
+  const values = new Values();
+  const numbers = Array.from({ length: 20_000 }, (_, at) => at);
+  const ids = numbers.map((a) => values.idOf({ a, b: [a] }));
+  expect(new Set(ids).size).toBe(numbers.length);
+  expect(numbers.map((a) => values.idOf({ b: [BigInt(a)], a, c: undefined }))).toEqual(ids);
+});
+
 test('two lists have the same number if and only if they are equal as JSON', async () => {
   const values = new Values();
   const long = new Array(1 << 19).fill(7);
