@@ -4,8 +4,11 @@
  * (CDCL). It keeps a topological order of the nodes up to date, so that an edge along that order costs
  * nothing.
  */
+import { Chains } from '../history/chains.ts';
+import { IntList } from '../history/int-list.ts';
 import type { Meter } from '../linearizability/budget.ts';
 import type { Sorted } from './edges.ts';
+import { range } from './versions.ts';
 
 /** `2 * variable` says that the variable is true, `2 * variable + 1` that it is false. */
 export type Literal = number;
@@ -34,28 +37,30 @@ export class AcyclicSearch {
   readonly #certain: Sorted;
   // The other edges that the graph has now, newest first for each node.
   readonly #first: Int32Array;
-  readonly #edgeFrom: number[] = [];
-  readonly #edgeTo: number[] = [];
-  readonly #edgeNext: number[] = [];
-  readonly #edgeLiteral: Literal[] = [];
+  readonly #edgeFrom = new IntList();
+  readonly #edgeTo = new IntList();
+  readonly #edgeNext = new IntList();
+  readonly #edgeLiteral = new IntList();
   // Nodes that a search through the graph has visited, and the start and the literal of the edge that led to each.
   readonly #seen: Int32Array;
   readonly #cameFrom: Int32Array;
   readonly #cameBy: Int32Array;
   #round = 0;
 
-  // By literal.
-  readonly #edges: number[][] = [[], []];
-  readonly #watches: Clause[][] = [[], []];
+  // By literal. Each edge is two items. Most literals are in no clause.
+  readonly #edges = new Chains();
+  readonly #watches = new Map<Literal, Clause[]>();
   // By variable.
-  readonly #value: (boolean | undefined)[] = [true];
-  readonly #level: number[] = [0];
-  readonly #reason: (Clause | undefined)[] = [undefined];
-  readonly #leaning: (readonly [number, number])[] = [[0, 0]];
+  readonly #value: (boolean | undefined)[] = [];
+  readonly #level = new IntList();
+  readonly #reason: (Clause | undefined)[] = [];
+  readonly #leansFrom = new IntList();
+  readonly #leansTo = new IntList();
 
-  readonly #trail: Literal[] = [TRUE];
-  /** Length of the trail and number of edges where each level began. */
-  readonly #levels: { readonly trail: number; readonly edges: number }[] = [];
+  readonly #trail = new IntList();
+  // By level: the length of the trail and the number of edges where it began.
+  readonly #levelTrail = new IntList();
+  readonly #levelEdges = new IntList();
   #propagated = 0;
   /**
    * The open variables by their place in the order, so that those which depend on each other are decided together.
@@ -78,6 +83,8 @@ export class AcyclicSearch {
     this.#seen = new Int32Array(order.length);
     this.#cameFrom = new Int32Array(order.length);
     this.#cameBy = new Int32Array(order.length);
+    // The first variable is TRUE.
+    this.#assign(this.variable(0, 0), undefined);
   }
 
   get sizeBytes(): number {
@@ -89,9 +96,8 @@ export class AcyclicSearch {
     this.#value.push(undefined);
     this.#level.push(0);
     this.#reason.push(undefined);
-    this.#edges.push([], []);
-    this.#watches.push([], []);
-    return 2 * (this.#leaning.push([from, to]) - 1);
+    this.#leansFrom.push(from);
+    return 2 * this.#leansTo.push(to);
   }
 
   /** Takes back all decisions. This is necessary before anything is added. */
@@ -105,7 +111,9 @@ export class AcyclicSearch {
     if (this.#valueOf(literal) === true) {
       if (this.#insert(literal, from, to) !== undefined) this.#isRefuted = true;
     }
-    if (literal !== TRUE) this.#edges[literal]?.push(from, to);
+    if (literal === TRUE) return;
+    this.#edges.add(literal, from);
+    this.#edges.add(literal, to);
   }
 
   addClause(literals: readonly Literal[]): void {
@@ -126,7 +134,7 @@ export class AcyclicSearch {
       this.#meter.tick(this.sizeBytes);
       const conflict = this.#propagate();
       if (conflict !== undefined) {
-        if (this.#levels.length === 0) return false;
+        if (this.#levelTrail.length === 0) return false;
         this.#learn(conflict);
       } else if (!this.#decide() && !refine()) {
         return true;
@@ -151,16 +159,17 @@ export class AcyclicSearch {
       this.#cursor = (this.#cursor + 1) % this.#agenda.length;
     }
     const variable = this.#agenda[this.#cursor] as number;
-    const leaning = this.#leaning[variable] as readonly [number, number];
-    this.#levels.push({ trail: this.#trail.length, edges: this.#edgeTo.length });
-    const isTrue = (this.position[leaning[0]] as number) < (this.position[leaning[1]] as number);
+    this.#levelTrail.push(this.#trail.length);
+    this.#levelEdges.push(this.#edgeTo.length);
+    const from = this.position[this.#leansFrom.at(variable)] as number;
+    const isTrue = from < (this.position[this.#leansTo.at(variable)] as number);
     this.#assign(isTrue ? 2 * variable : 2 * variable + 1, undefined);
     return true;
   }
 
   #planDecisions(): void {
-    const places = this.#leaning.map((nodes) => this.position[nodes[1]] as number);
-    this.#agenda = [...places.keys()]
+    const places = this.#leansTo.view().map((node) => this.position[node] as number);
+    this.#agenda = range(0, places.length)
       .filter((variable) => this.#value[variable] === undefined)
       .sort((a, b) => (places[a] as number) - (places[b] as number));
     this.#cursor = 0;
@@ -169,35 +178,36 @@ export class AcyclicSearch {
   #assign(literal: Literal, reason: Clause | undefined): void {
     const variable = literal >> 1;
     this.#value[variable] = (literal & 1) === 0;
-    this.#level[variable] = this.#levels.length;
+    this.#level.set(variable, this.#levelTrail.length);
     this.#reason[variable] = reason;
     this.#trail.push(literal);
   }
 
   #backTo(level: number): void {
-    const mark = this.#levels[level];
-    if (mark === undefined) return;
-    for (let at = mark.trail; at < this.#trail.length; at++) {
-      const variable = (this.#trail[at] as Literal) >> 1;
-      this.#value[variable] = undefined;
+    if (level >= this.#levelTrail.length) return;
+    const trail = this.#levelTrail.at(level);
+    const edges = this.#levelEdges.at(level);
+    for (let at = trail; at < this.#trail.length; at++) {
+      this.#value[this.#trail.at(at) >> 1] = undefined;
     }
-    this.#trail.length = mark.trail;
-    this.#propagated = Math.min(this.#propagated, mark.trail);
-    for (let edge = this.#edgeTo.length - 1; edge >= mark.edges; edge--) {
-      this.#first[this.#edgeFrom[edge] as number] = this.#edgeNext[edge] as number;
+    this.#trail.length = trail;
+    this.#propagated = Math.min(this.#propagated, trail);
+    for (let edge = this.#edgeTo.length - 1; edge >= edges; edge--) {
+      this.#first[this.#edgeFrom.at(edge)] = this.#edgeNext.at(edge);
     }
-    this.#edgeFrom.length = mark.edges;
-    this.#edgeTo.length = mark.edges;
-    this.#edgeNext.length = mark.edges;
-    this.#edgeLiteral.length = mark.edges;
-    this.#levels.length = level;
+    this.#edgeFrom.length = edges;
+    this.#edgeTo.length = edges;
+    this.#edgeNext.length = edges;
+    this.#edgeLiteral.length = edges;
+    this.#levelTrail.length = level;
+    this.#levelEdges.length = level;
   }
 
   /** Derives the consequences of the true literals. Returns a clause that is violated, if there is one. */
   #propagate(): Clause | undefined {
     while (this.#propagated < this.#trail.length) {
-      const literal = this.#trail[this.#propagated++] as Literal;
-      const edges = this.#edges[literal] as number[];
+      const literal = this.#trail.at(this.#propagated++);
+      const edges = this.#edges.of(literal);
       for (let at = 0; at < edges.length; at += 2) {
         const conflict = this.#insert(literal, edges[at] as number, edges[at + 1] as number);
         if (conflict !== undefined) return conflict;
@@ -210,7 +220,8 @@ export class AcyclicSearch {
 
   /** The first two literals of a clause are watched; one of them has just become false. */
   #propagateClauses(lost: Literal): Clause | undefined {
-    const watches = this.#watches[lost] as Clause[];
+    const watches = this.#watches.get(lost);
+    if (watches === undefined) return undefined;
     let kept = 0;
     for (let at = 0; at < watches.length; at++) {
       const clause = watches[at] as Clause;
@@ -226,7 +237,7 @@ export class AcyclicSearch {
       if (place !== NONE) {
         clause[1] = clause[place] as Literal;
         clause[place] = lost;
-        this.#watches[clause[1]]?.push(clause);
+        this.#watchesOf(clause[1]).push(clause);
         continue;
       }
       watches[kept++] = clause;
@@ -244,15 +255,19 @@ export class AcyclicSearch {
   }
 
   #watch(clause: Clause): void {
-    this.#watches[clause[0] as Literal]?.push(clause);
-    this.#watches[clause[1] as Literal]?.push(clause);
+    this.#watchesOf(clause[0] as Literal).push(clause);
+    this.#watchesOf(clause[1] as Literal).push(clause);
+  }
+
+  #watchesOf(literal: Literal): Clause[] {
+    return this.#watches.getOrInsertComputed(literal, () => []);
   }
 
   /**
    * Learns the clause of the first unique implication point, and goes back to where it has a new consequence.
    */
   #learn(conflict: Clause): void {
-    const now = this.#levels.length;
+    const now = this.#levelTrail.length;
     const seen = new Set<number>();
     const learned: Clause = [TRUE];
     let open = 0;
@@ -262,21 +277,21 @@ export class AcyclicSearch {
     do {
       for (const literal of reason ?? []) {
         const variable = literal >> 1;
-        const level = this.#level[variable] as number;
+        const level = this.#level.at(variable);
         if (seen.has(variable) || level === 0) continue;
         seen.add(variable);
         if (level === now) open++;
         else learned.push(literal);
       }
-      do point = this.#trail[--at] as Literal;
-      while (!seen.has(point >> 1) || this.#level[point >> 1] !== now);
+      do point = this.#trail.at(--at);
+      while (!seen.has(point >> 1) || this.#level.at(point >> 1) !== now);
       reason = this.#reason[point >> 1];
       open--;
     } while (open > 0);
     learned[0] = not(point);
     let back = 0;
     for (let index = 1; index < learned.length; index++) {
-      const level = this.#level[(learned[index] as Literal) >> 1] as number;
+      const level = this.#level.at((learned[index] as Literal) >> 1);
       if (level <= back) continue;
       back = level;
       [learned[1], learned[index]] = [learned[index] as Literal, learned[1] as Literal];
@@ -295,7 +310,7 @@ export class AcyclicSearch {
       const conflict = this.#moveBehind(from, to, low, high);
       if (conflict !== undefined) return [...new Set([not(literal), ...conflict])];
     }
-    const edge = this.#edgeTo.push(to) - 1;
+    const edge = this.#edgeTo.push(to);
     this.#edgeFrom.push(from);
     this.#edgeLiteral.push(literal);
     this.#edgeNext.push(this.#first[from] as number);
@@ -322,12 +337,8 @@ export class AcyclicSearch {
       for (let at = begin[node] as number; at < (begin[node + 1] as number); at++) {
         visit(node, targets[at] as number, TRUE);
       }
-      for (
-        let edge = this.#first[node] as number;
-        edge !== NONE;
-        edge = this.#edgeNext[edge] as number
-      ) {
-        visit(node, this.#edgeTo[edge] as number, this.#edgeLiteral[edge] as Literal);
+      for (let edge = this.#first[node] as number; edge !== NONE; edge = this.#edgeNext.at(edge)) {
+        visit(node, this.#edgeTo.at(edge), this.#edgeLiteral.at(edge));
       }
       if (this.#seen[from] === round) return this.#cycleTo(from);
     }

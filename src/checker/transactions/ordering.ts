@@ -9,6 +9,8 @@
 
 import { type History, NEVER, Outcome } from '../history/columns.ts';
 import { IntList } from '../history/int-list.ts';
+import { PackedLists } from '../history/packed-lists.ts';
+import { Values } from '../history/values.ts';
 import { type Meter, SearchStopped } from '../linearizability/budget.ts';
 import { AcyclicSearch, type Literal, not, TRUE } from './acyclic-search.ts';
 import { Edges } from './edges.ts';
@@ -49,6 +51,9 @@ export interface Assumption {
 
 const none: ReadonlySet<number> = new Set();
 
+/** In the list of work, it stands for the next function. */
+const OTHER = -1;
+
 /** Number of versions to process before the clock is checked again. */
 const WORK_BETWEEN_LOOKS = 100_000;
 
@@ -67,14 +72,18 @@ class Search {
   readonly #meter: Meter;
   #work = 0;
 
-  readonly #pairs = new Map<number, Literal>();
+  /** Numbers for pairs of writers, and the literal of each pair. */
+  readonly #pairs = new PackedLists(new Values());
+  readonly #pairLiterals = new IntList();
   readonly #choices = new Map<Read, readonly Literal[]>();
   /** Edges between two writers that a third transaction's reads caused. */
   readonly #caused: (readonly [from: number, to: number, reader: number])[] = [];
   // For the current order: the latest version of each key, and the version that came after each version.
   readonly #latest: Int32Array;
   readonly #next: ByVersion;
-  #todo: (() => void)[] = [];
+  /** What the current order breaks, in the order of discovery. A missed version is three items; anything else is OTHER. */
+  readonly #todo = new IntList();
+  #otherTodo: (() => void)[] = [];
 
   constructor(
     history: History,
@@ -232,7 +241,8 @@ class Search {
 
   /** Checks the current order, and creates variables where it breaks a rule. */
   #refine(): boolean {
-    this.#todo = [];
+    this.#todo.length = 0;
+    this.#otherTodo = [];
     const facts = this.#facts;
     for (let key = 0; key < this.#latest.length; key++) this.#latest[key] = beginningOf(key);
     this.#next.clear();
@@ -249,8 +259,19 @@ class Search {
     }
     if (this.#todo.length === 0) return false;
     this.#search.restart();
-    for (const add of this.#todo) add();
+    const todo = this.#todo;
+    const others = this.#otherTodo.values();
+    for (let at = 0; at < todo.length;) {
+      const reader = todo.at(at++);
+      if (reader === OTHER) others.next().value?.();
+      else this.#addMiss(reader, todo.at(at++), todo.at(at++));
+    }
     return true;
+  }
+
+  #later(add: () => void): void {
+    this.#todo.push(OTHER);
+    this.#otherTodo.push(add);
   }
 
   #checkWrite(transaction: number, version: Version): void {
@@ -263,13 +284,13 @@ class Search {
     const wasOver =
       (position[this.#commit(this.#writerOf(before))] as number) <
       (position[this.#start(transaction)] as number);
-    if (!wasOver) this.#todo.push(() => this.#pair(before, version));
+    if (!wasOver) this.#later(() => this.#pair(before, version));
   }
 
   #checkRead(reader: number, read: Read): void {
     const seen = this.#seenBy(reader, read);
     if (seen === undefined) {
-      this.#todo.push(() => this.#choose(reader, read));
+      this.#later(() => this.#choose(reader, read));
       return;
     }
     if (!this.#isAtomic) return;
@@ -279,13 +300,18 @@ class Search {
       this.#checkWhole(reader, read, seen);
       return;
     }
-    // Either the newer version came before the one that was read, or the reader came before the newer
-    // version.
-    this.#todo.push(() => {
-      const isSeen = this.#isSeen(reader, read, seen);
-      const [from, to] = [this.#start(reader), this.#commit(this.#writerOf(next))];
-      if (isSeen !== undefined) this.#imply([isSeen, this.#pair(seen, next)], from, to);
-    });
+    // This is the usual case, and a function for each would take much memory.
+    this.#todo.push(reader);
+    this.#todo.push(read);
+    this.#todo.push(seen);
+  }
+
+  /** Either the next version came before the one that was read, or the reader came before the next version. */
+  #addMiss(reader: number, read: Read, seen: Version): void {
+    const next = this.#next.get(seen) as Version;
+    const isSeen = this.#isSeen(reader, read, seen);
+    const [from, to] = [this.#start(reader), this.#commit(this.#writerOf(next))];
+    if (isSeen !== undefined) this.#imply([isSeen, this.#pair(seen, next)], from, to);
   }
 
   /**
@@ -311,7 +337,7 @@ class Search {
         this.#writerOf(seen) === BEGINNING
           ? [this.#start(reader), this.#commit(writer)]
           : [this.#commit(writer), this.#start(this.#writerOf(seen))];
-      this.#todo.push(() => {
+      this.#later(() => {
         const isSeen = this.#isSeen(reader, read, seen);
         const isOtherSeen = this.#isSeen(reader, other, otherSeen);
         if (isSeen !== undefined && isOtherSeen !== undefined) {
@@ -392,14 +418,12 @@ class Search {
     if (this.#facts.isKnownBefore(b, a)) return not(TRUE);
     const [one, other] = [this.#writerOf(a), this.#writerOf(b)];
     if (one > other) return not(this.#pair(b, a));
-    const name = one * this.#facts.count + other;
-    let literal = this.#pairs.get(name);
-    if (literal === undefined) {
-      literal = this.#search.variable(this.#commit(one), this.#commit(other));
-      this.#pairs.set(name, literal);
-      this.#search.addEdge(literal, this.#commit(one), this.#start(other));
-      this.#search.addEdge(not(literal), this.#commit(other), this.#start(one));
-    }
+    const pair = this.#pairs.numberOf([one, other]);
+    if (pair < this.#pairLiterals.length) return this.#pairLiterals.at(pair);
+    const literal = this.#search.variable(this.#commit(one), this.#commit(other));
+    this.#pairLiterals.push(literal);
+    this.#search.addEdge(literal, this.#commit(one), this.#start(other));
+    this.#search.addEdge(not(literal), this.#commit(other), this.#start(one));
     return literal;
   }
 }

@@ -3,6 +3,7 @@
  * every value is written once, there is only one such write. The search finds the order of the writes.
  */
 import type { History } from '../history/columns.ts';
+import { IntList } from '../history/int-list.ts';
 import { canonicalText, NULL, Values } from '../history/values.ts';
 import { ByKeyAndValue, isRead, type Micro, microsIn, outcomeOf, showKey } from './input.ts';
 import type { AnomalyName } from './levels.ts';
@@ -12,13 +13,17 @@ export function recoverRegisters(history: History): Recovered {
   return new Registers(history).recover();
 }
 
+const NONE = -1;
+
 class Registers {
   readonly #history: History;
   readonly #recovered: Recovered;
   readonly #keys = new Values();
   readonly #values = new Values();
-  /** Final writes by key and value. */
-  readonly #written = new ByKeyAndValue<Version[]>();
+  /** The last final write of each key and value. */
+  readonly #written = new ByKeyAndValue<Version>();
+  /** By version: the one before it with the same key and value, or NONE. */
+  readonly #earlier = new IntList();
   /** All other writes, for reads that saw one of them. Created when it is first needed. */
   #others: ByKeyAndValue<[AnomalyName, number][]> | undefined;
   // For each key: the last write and the last read of the current transaction, and which transaction that
@@ -64,14 +69,15 @@ class Registers {
       this.#wroteIn[key] = -1 - row;
       const version = this.#recovered.addWrite(key);
       const value = this.#values.idOf(micro[2] ?? null);
-      const known = this.#written.get(key, value);
-      if (known === undefined) this.#written.set(key, value, [version]);
-      else known.push(version);
+      this.#earlier.push(this.#written.get(key, value) ?? NONE);
+      this.#written.set(key, value, version);
     }
   }
 
   #addReads(row: number, node: number): void {
-    for (const [at, micro] of this.#recovered.microsOf(row).entries()) {
+    const micros = this.#recovered.microsOf(row);
+    for (let at = 0; at < micros.length; at++) {
+      const micro = micros[at] as Micro;
       const key = this.#keyOf(micro[1]);
       const value = this.#values.idOf(micro[2] ?? null);
       if (!isRead(micro)) {
@@ -99,11 +105,13 @@ class Registers {
   }
 
   #writersOf(key: number, value: number, node: number): readonly Version[] {
-    let found: readonly Version[] = this.#written.get(key, value) ?? [];
-    if (found.some((version) => this.#recovered.writerOf(version) === node)) {
-      found = found.filter((version) => this.#recovered.writerOf(version) !== node);
+    const found: Version[] = [];
+    let version = this.#written.get(key, value) ?? NONE;
+    for (; version !== NONE; version = this.#earlier.at(version)) {
+      if (this.#recovered.writerOf(version) !== node) found.push(version);
     }
-    return value === NULL ? [beginningOf(key), ...found] : found;
+    if (value === NULL) found.push(beginningOf(key));
+    return found.reverse();
   }
 
   /** Classifies a read of a value that no transaction left behind. */
