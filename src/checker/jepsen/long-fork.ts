@@ -8,23 +8,22 @@
  * that they share. Jepsen: tests/long-fork.
  */
 
+import { Chains } from '../history/chains.ts';
+import { PackedLists } from '../history/packed-lists.ts';
+import { Values } from '../history/values.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { withPairs } from '../input/fork-pairs.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import { inClauses } from '../wording.ts';
-import { factsOf, isOk, isRefused, listOf, nameOf, operationText } from './elements.ts';
-
-interface Group {
-  readonly keys: ReadonlySet<string>;
-  readonly reads: GroupRead[];
-}
+import { type ShortName, shortNameOf } from './by-value.ts';
+import { factsOf, isOk, isRefused, listOf, operationText } from './elements.ts';
 
 interface GroupRead {
   readonly operation: Operation;
   /** Value of each key that the read saw as written. */
-  readonly seen: ReadonlyMap<string, string>;
+  readonly seen: ReadonlyMap<ShortName, ShortName>;
 }
 
 /** Finds pairs of reads of which each sees a write that the other does not see. */
@@ -34,60 +33,67 @@ export function checkLongFork(operations: readonly Operation[]): CheckResult {
 
 function judgeLongFork(operations: readonly Operation[]): CheckResult {
   const findings = new Findings();
-  judgeWrites(findings, operations);
-  const groups = new Map<string, Group>();
-  for (const operation of operations) {
-    if (operation.f !== 'read' || !isOk(operation)) continue;
+  const keys = new Values();
+  judgeWrites(findings, operations, keys);
+  // A group is the sorted list of the ids of its keys. Its reads are unpacked only while it is judged, to save memory.
+  const groups = new PackedLists(keys);
+  const rows = new Chains();
+  operations.forEach((operation, row) => {
+    if (operation.f !== 'read' || !isOk(operation)) return;
     findings.looked++;
-    const pairs = listOf(operation.completion?.value).map(listOf);
-    const keys = pairs.map(([key]) => nameOf(key)).sort();
-    const written = pairs.filter(([, value]) => value !== null && value !== undefined);
-    const seen = new Map(written.map(([key, value]) => [nameOf(key), nameOf(value)]));
-    const name = keys.join();
-    const group: Group = groups.get(name) ?? { keys: new Set(keys), reads: [] };
-    group.reads.push({ operation, seen });
-    groups.set(name, group);
-  }
-  for (const { reads } of groups.values()) judgeGroup(findings, reads);
-  for (const [one, other] of overlapping(groups.values())) {
-    judgeGroup(findings, [...readsOn(one, other.keys), ...readsOn(other, one.keys)]);
+    const ids = pairsOf(operation).map((pair) => keys.idOf(shortNameOf(pair[0])));
+    rows.add(groups.numberOf(ids.sort((a, b) => a - b)), row);
+  });
+  const idsOf = (group: number): number[] => groups.at(group) as number[];
+  const readsOf = (group: number, among?: ReadonlySet<unknown>): GroupRead[] =>
+    rows.of(group).map((row) => groupReadOf(operations[row] as Operation, among));
+  const namesOf = (group: number): Set<unknown> => new Set(idsOf(group).map((id) => keys.at(id)));
+  for (let group = 0; group < groups.count; group++) judgeGroup(findings, readsOf(group));
+  const groupsByKey = new Chains();
+  for (let group = 0; group < groups.count; group++) {
+    const ids = idsOf(group);
+    const shared = ids.filter((id) => groupsByKey.has(id));
+    if (shared.length > 0) {
+      shared.sort((a, b) => (`${keys.at(a)}` < `${keys.at(b)}` ? -1 : 1));
+      for (const other of new Set(shared.flatMap((id) => groupsByKey.of(id)))) {
+        judgeGroup(findings, [
+          ...readsOf(other, namesOf(group)),
+          ...readsOf(group, namesOf(other)),
+        ]);
+      }
+    }
+    for (const id of ids) groupsByKey.add(id, group);
   }
   return findings.result('long-fork', 'reads', 'All reads see the writes in one order');
 }
 
-function* overlapping(groups: Iterable<Group>): Generator<readonly [Group, Group]> {
-  const byKey = new Map<string, Group[]>();
-  for (const group of groups) {
-    const others = new Set<Group>();
-    for (const key of group.keys) {
-      const earlier = byKey.get(key) ?? [];
-      for (const other of earlier) others.add(other);
-      earlier.push(group);
-      byKey.set(key, earlier);
-    }
-    for (const other of others) yield [other, group];
+const pairsOf = ({ completion }: Operation): readonly (readonly unknown[])[] =>
+  listOf(completion?.value) as readonly unknown[][];
+
+/** `among`: only these keys count. */
+function groupReadOf(operation: Operation, among?: ReadonlySet<unknown>): GroupRead {
+  const seen = new Map<ShortName, ShortName>();
+  for (const [key, value] of pairsOf(operation)) {
+    if (value === null || value === undefined) continue;
+    const name = shortNameOf(key);
+    if (among?.has(name) !== false) seen.set(name, shortNameOf(value));
   }
+  return { operation, seen };
 }
 
-const readsOn = ({ reads }: Group, keys: ReadonlySet<string>): readonly GroupRead[] =>
-  reads.map(({ operation, seen }) => ({
-    operation,
-    seen: new Map([...seen].filter(([key]) => keys.has(key))),
-  }));
-
-function judgeWrites(findings: Findings, operations: readonly Operation[]): void {
-  const writers = new Map<string, Operation>();
+/** `keys` is empty at first, so a key that it knows has been written. */
+function judgeWrites(findings: Findings, operations: readonly Operation[], keys: Values): void {
   for (const operation of operations) {
     if (operation.f !== 'write' || isRefused(operation)) continue;
-    const key = nameOf(listOf(operation.invoke.value)[0]);
-    const before = writers.get(key);
-    if (before === undefined) writers.set(key, operation);
-    else findings.leaveOpen(`key ${key} is written more than once, nothing can be said of forks`);
+    const key = shortNameOf(listOf(operation.invoke.value)[0]);
+    const known = keys.size;
+    if (keys.idOf(key) >= known) continue;
+    findings.leaveOpen(`key ${key} is written more than once, nothing can be said of forks`);
   }
 }
 
 function judgeGroup(findings: Findings, reads: readonly GroupRead[]): void {
-  const sorted = [...reads].sort((a, b) => a.seen.size - b.seen.size);
+  const sorted = reads.toSorted((a, b) => a.seen.size - b.seen.size);
   let before: GroupRead | undefined;
   for (const read of sorted) {
     if (before !== undefined) compare(findings, before, read);
