@@ -18,7 +18,13 @@ import { answeredFinalReads, isMarkedFinal } from '../final-reads.ts';
 import { judgeCommitted } from './committed.ts';
 import { judgeFinalPolls } from './final-polls.ts';
 import { Log, type LostRecord, type Missing } from './log.ts';
-import { type LogOperation, logOperationOf, MalformedValue } from './operations.ts';
+import {
+  isPlainPoll,
+  type LogOperation,
+  logOperationOf,
+  logOperationsIn,
+  MalformedValue,
+} from './operations.ts';
 import { Consumers, judgeSends } from './order.ts';
 import { judgeIsolation } from './transactions.ts';
 
@@ -61,22 +67,18 @@ function judge(
   operations: readonly Operation[],
   options: KafkaOptions,
 ): number {
-  const found = operations.map(logOperationOf);
-  const known = found.filter((operation) => operation !== undefined);
-  const logs = logsOf(known);
-  const committed = commitPolled(known, logs);
+  const { logs, uncertain, mixed, finalPolls, hasUnansweredPolls, sent, polled } = new Survey(
+    operations,
+  );
+  const committed = commitPolled(uncertain, logs);
   for (const log of logs.values()) log.sort();
-  const finalPolls = known.filter((one) => one.polls.length > 0 && isMarkedFinal(one.operation));
   const answered = answeredFinalReads(
     findings,
     finalPolls.map(({ operation }) => operation),
   );
   const isEndRefused = finalPolls.length > 0 && answered.length === 0;
   const isReadToEnd = (options.isReadToEnd ?? finalPolls.length > 0) && !isEndRefused;
-  const polls = judgePolls(operations, found, logs);
-  const hasUnansweredPolls = known.some(
-    ({ operation, polls }) => polls.length > 0 && !isOk(operation) && !isRefused(operation),
-  );
+  const polls = judgePolls(operations, logs);
   const neverPolled: LostRecord[] = [];
   const perhapsLost: Missing[] = [];
   let unseen = 0;
@@ -90,8 +92,11 @@ function judge(
       } else perhapsLost.push(missing);
     }
   }
-  for (const one of judgeIsolation(known, logs)) findings.add(one);
-  for (const one of judgeSends(committed, logs)) findings.add(one);
+  for (const one of judgeIsolation(mixed, logs)) findings.add(one);
+  const senders = operations.filter(
+    (one) => !isPlainPoll(one) && (isOk(one) || committed.has(one)),
+  );
+  for (const one of judgeSends(logOperationsIn(senders), logs)) findings.add(one);
   for (const one of polls) findings.add(one);
   for (const one of judgeCommitted(operations)) findings.add(one);
   const atEnd = isReadToEnd ? [...judgeFinalPolls(finalPolls, logs)] : [];
@@ -105,10 +110,6 @@ function judge(
     }
   }
   const lost = acknowledgementsOf([...neverPolled, ...atEnd.flatMap(({ records }) => records)]);
-  const sent = known.reduce(
-    (sum, { operation, sends }) => sum + (isOk(operation) ? sends.length : 0),
-    0,
-  );
   findings.noteLoss(lost, sent, {
     isPartial: answered.length > 1 && lost.length > acknowledgementsOf(neverPolled).length,
   });
@@ -120,10 +121,7 @@ function judge(
     const why = `a poll without an answer may have returned it${others}`;
     findings.leaveOpen(`${first.anomaly.message}; ${why}`);
   }
-  findings.looked = known.reduce(
-    (sum, { polls }) => sum + polls.reduce((records, poll) => records + poll.records.length, 0),
-    0,
-  );
+  findings.looked = polled;
   return unseen;
 }
 
@@ -135,55 +133,70 @@ function acknowledgementsOf(records: readonly LostRecord[]): readonly number[] {
   return [...new Map(entries).values()];
 }
 
-function logsOf(operations: readonly LogOperation[]): ReadonlyMap<string, Log> {
-  const logs = new Map<string, Log>();
-  const logOf = (key: string): Log => {
-    let log = logs.get(key);
-    if (log === undefined) {
-      log = new Log(key);
-      logs.set(key, log);
-    }
-    return log;
-  };
-  for (const { operation, sends, polls } of operations) {
-    for (const record of sends) logOf(record.key).addSent(record, operation);
-    for (const { records } of polls) {
-      for (const record of records) logOf(record.key).addPolled(record, operation);
-    }
+/** What the first pass over the operations finds. */
+class Survey {
+  readonly logs = new Map<string, Log>();
+  /** The operations without an answer that send. */
+  readonly uncertain: LogOperation[] = [];
+  /** The operations that both send and poll. */
+  readonly mixed: LogOperation[] = [];
+  readonly finalPolls: LogOperation[] = [];
+  hasUnansweredPolls = false;
+  // Numbers of acknowledged and of polled records.
+  sent = 0;
+  polled = 0;
+
+  constructor(operations: readonly Operation[]) {
+    for (const one of logOperationsIn(operations)) this.#add(one);
   }
-  return logs;
+
+  #add(one: LogOperation): void {
+    const { operation, sends, polls } = one;
+    for (const record of sends) this.#logOf(record.key).addSent(record, operation);
+    for (const { records } of polls) {
+      for (const record of records) this.#logOf(record.key).addPolled(record, operation);
+      this.polled += records.length;
+    }
+    if (isOk(operation)) this.sent += sends.length;
+    const isUncertain = !isOk(operation) && !isRefused(operation);
+    if (isUncertain && sends.length > 0) this.uncertain.push(one);
+    if (polls.length === 0) return;
+    this.hasUnansweredPolls ||= isUncertain;
+    if (sends.length > 0) this.mixed.push(one);
+    if (isMarkedFinal(operation)) this.finalPolls.push(one);
+  }
+
+  #logOf(key: string): Log {
+    return this.logs.getOrInsertComputed(key, () => new Log(key));
+  }
 }
 
 /**
  * An operation without an answer has committed all its sends if a poll returned one of them. Notes that in the logs,
- * and returns all operations that have committed.
+ * and returns those of the operations that have committed.
  */
 function commitPolled(
-  operations: readonly LogOperation[],
+  uncertain: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
-): readonly LogOperation[] {
-  const committed = operations.filter(
-    ({ operation, sends }) =>
-      isOk(operation) ||
-      (!isRefused(operation) &&
-        sends.some((record) => logs.get(record.key)?.needsEverySend(record))),
+): ReadonlySet<Operation> {
+  const committed = uncertain.filter(({ sends }) =>
+    sends.some((record) => logs.get(record.key)?.needsEverySend(record)),
   );
   for (const { operation, sends } of committed) {
-    if (!isOk(operation)) for (const record of sends) logs.get(record.key)?.commit(record);
+    for (const record of sends) logs.get(record.key)?.commit(record, operation);
   }
-  return committed;
+  return new Set(committed.map(({ operation }) => operation));
 }
 
 function judgePolls(
   operations: readonly Operation[],
-  found: readonly (LogOperation | undefined)[],
   logs: ReadonlyMap<string, Log>,
 ): readonly Anomaly[] {
   const consumers = new Consumers(logs);
-  for (const [at, operation] of operations.entries()) {
+  for (const operation of operations) {
     const isAssigned = operation.f === 'assign' || operation.f === 'subscribe';
     if (isAssigned && isOk(operation)) consumers.assign(operation);
-    const polled = found[at];
+    const polled = logOperationOf(operation);
     if (polled !== undefined) consumers.poll(polled);
   }
   return consumers.anomalies;

@@ -30,7 +30,7 @@ export function* judgeCommitted(operations: readonly Operation[]): Generator<Ano
       }
     }
     if (f !== 'list_committed_offsets') continue;
-    const offsets = offsetsIn(completion?.value, operation);
+    const offsets = new Map(offsetsIn(completion?.value, operation));
     for (const key of new Set([...listOf(invoke.value).map(String), ...offsets.keys()])) {
       const before = known.get(`${process} ${key}`);
       const offset = offsets.get(key);
@@ -73,7 +73,7 @@ function committedBy(operation: Operation): ReadonlyMap<string, Exact> | undefin
   const { invoke, completion } = operation;
   const asked = invoke.value ?? undefined;
   if (asked === undefined && !isOk(operation)) return undefined;
-  return offsetsIn(asked ?? completion?.value, operation);
+  return new Map(offsetsIn(asked ?? completion?.value, operation));
 }
 
 /** Stands for all keys and offsets. */

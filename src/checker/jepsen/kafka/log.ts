@@ -5,13 +5,14 @@ import { compareNumbers, type Exact } from '../../history/numbers.ts';
 import type { Operation } from '../../history.ts';
 import type { Anomaly } from '../../verdict.ts';
 import { inClauses } from '../../wording.ts';
+import type { ShortName } from '../by-value.ts';
 import { anomaly, doneBy, duplicate, endOf, isOk, isRefused } from '../elements.ts';
 import type { LogRecord, PolledRecord } from './operations.ts';
 
 /** An offset that certainly holds a record. */
 export interface Entry {
   readonly offset: Exact;
-  readonly name: string;
+  readonly name: ShortName;
   /** The first operation that knew it: an acknowledged send or a poll. */
   readonly source: Operation;
   /** Of the operations that knew it, the one that ended first. */
@@ -25,36 +26,56 @@ export interface Entry {
 /** A send that may have happened. */
 interface Send {
   readonly operation: Operation;
-  readonly record: LogRecord;
+  readonly offset: Exact | undefined;
   isCommitted: boolean;
 }
 
 /** All that is known of one value. A producer may send the same value several times. */
 interface Value {
-  readonly sends: Send[];
+  sends: Send[];
   /** The offsets that hold the value. */
-  readonly entries: Entry[];
+  entries: Entry[];
   failed: Operation | undefined;
+  /** The first poll, if it came before all sends. */
   polled: Operation | undefined;
+}
+
+/** The usual value has one acknowledged send and one offset. To save memory, only its entry is stored. */
+type StoredValue = Value | Entry;
+
+function expanded(stored: StoredValue): Value {
+  if ('sends' in stored) return stored;
+  const send = { operation: stored.source, offset: stored.offset, isCommitted: true };
+  return { sends: [send], entries: [stored], failed: undefined, polled: undefined };
 }
 
 /** True if the value is at more offsets than it was sent times. */
 const hasTooManyOffsets = ({ sends, entries }: Value): boolean =>
   entries.length > Math.max(sends.length, 1);
 
-const isPlaced = ({ isCommitted, record }: Send): boolean =>
-  isCommitted && record.offset !== undefined;
+const isPlaced = ({ isCommitted, offset }: Send): boolean => isCommitted && offset !== undefined;
+
+/** Most of these lists have one item, and the first `push` would reserve room for 17. */
+function appended<Item>(list: Item[], item: Item): Item[] {
+  if (list.length === 0) return [item];
+  list.push(item);
+  return list;
+}
+
+/** False if the entry was certainly not polled before its send began. */
+const mayBeEarly = ({ polled, sender }: Entry): boolean =>
+  polled !== undefined && (sender === undefined || sender.invoke.index >= endOf(polled));
 
 const firstToEnd = (a: Operation, b: Operation): Operation => (endOf(b) < endOf(a) ? b : a);
 
-/** A record that was acknowledged and that no poll returned. */
 /** A record of a log that is gone. */
 export interface LostRecord {
   readonly key: string;
-  readonly name: string;
+  readonly name: ShortName;
   readonly send: Operation;
 }
 
+/** A record that was acknowledged and that no poll returned. */
 export interface Missing {
   readonly record: LostRecord;
   readonly anomaly: Anomaly;
@@ -65,7 +86,7 @@ export interface Missing {
 export class Log {
   readonly #key: string;
   readonly #entries = new Map<Exact, Entry>();
-  readonly #values = new Map<string, Value>();
+  readonly #values = new Map<ShortName, StoredValue>();
   readonly #conflicts = new Map<Exact, Anomaly>();
   /** By offset. */
   #sorted: readonly Entry[] = [];
@@ -78,15 +99,26 @@ export class Log {
     this.#key = key;
   }
 
-  addSent(record: LogRecord, operation: Operation): void {
-    const value = this.#valueOf(record.name);
-    if (isRefused(operation)) value.failed ??= operation;
-    else value.sends.push({ operation, record, isCommitted: false });
-    if (isOk(operation)) this.commit(record);
+  addSent({ offset, name }: LogRecord, operation: Operation): void {
+    const isNew = offset !== undefined && !this.#values.has(name) && !this.#entries.has(offset);
+    if (isNew && isOk(operation)) {
+      const entry = this.#addEntry(offset, name, operation);
+      entry.sender = operation;
+      this.#values.set(name, entry);
+      return;
+    }
+    const value = this.#valueToChange(name);
+    if (isRefused(operation)) {
+      value.failed ??= operation;
+      return;
+    }
+    const send = { operation, offset, isCommitted: false };
+    value.sends = appended(value.sends, send);
+    if (isOk(operation)) this.#commit(send, name);
   }
 
   addPolled({ offset, name }: PolledRecord, operation: Operation): void {
-    this.#valueOf(name).polled ??= operation;
+    if (this.#valueOf(name).sends.length === 0) this.#valueToChange(name).polled ??= operation;
     const entry = this.#place(offset, name, operation);
     entry.polled = firstToEnd(entry.polled ?? operation, operation);
   }
@@ -98,9 +130,15 @@ export class Log {
   }
 
   /** Notes that the send of a record, which was added before, certainly happened. */
-  commit(record: LogRecord): void {
-    const { offset, name } = record;
-    const send = this.#valueOf(name).sends.findLast((one) => one.record === record) as Send;
+  commit({ name }: LogRecord, operation: Operation): void {
+    const { sends } = this.#valueOf(name);
+    // A transaction may send one value several times.
+    const send = sends.find((one) => one.operation === operation && !one.isCommitted);
+    this.#commit(send as Send, name);
+  }
+
+  #commit(send: Send, name: ShortName): void {
+    const { offset } = send;
     send.isCommitted = true;
     if (offset === undefined) return;
     const entry = this.#place(offset, name, send.operation);
@@ -127,8 +165,9 @@ export class Log {
 
   /** The offset of a committed send. A poll shows it too, if the value was sent once. */
   offsetOf({ offset, name }: LogRecord): Exact | undefined {
+    if (offset !== undefined) return offset;
     const { sends, entries } = this.#valueOf(name);
-    return offset ?? (sends.length === 1 ? entries[0]?.offset : undefined);
+    return sends.length === 1 ? entries[0]?.offset : undefined;
   }
 
   /** The operation that sent a record; undefined if several may have. */
@@ -161,7 +200,8 @@ export class Log {
   /** Offsets with two records, records at too many offsets, and records that were not written when they were polled. */
   *contradictions(): Generator<Anomaly> {
     yield* this.#conflicts.values();
-    for (const [name, value] of this.#values) {
+    for (const [name, stored] of this.#values) {
+      const value = expanded(stored);
       const { sends, failed, polled, entries } = value;
       const [first, last] = [entries[0], entries.at(-1)];
       if (polled !== undefined && sends.length === 0) {
@@ -182,7 +222,7 @@ export class Log {
           first.source,
           last.source,
         );
-      } else {
+      } else if (entries.some(mayBeEarly)) {
         yield* this.#futureReads(value);
       }
     }
@@ -224,12 +264,13 @@ export class Log {
   /** Acknowledged records that no poll returned, and no later one either. */
   *unseen(): Generator<Omit<Missing, 'isCertain'>> {
     const last = this.#sorted.findLast(({ polled }) => polled !== undefined)?.offset ?? -1;
-    for (const [name, { sends, entries }] of this.#values) {
+    for (const [name, stored] of this.#values) {
+      const { sends, entries } = expanded(stored);
       // Each polled offset without a sender accounts for one send without an offset.
       let spare = entries.filter(({ sender }) => sender === undefined).length;
-      for (const { operation, record, isCommitted } of sends) {
+      for (const { operation, offset, isCommitted } of sends) {
         if (!isCommitted) continue;
-        if (record.offset === undefined ? spare-- > 0 : record.offset <= last) continue;
+        if (offset === undefined ? spare-- > 0 : offset <= last) continue;
         const how = isOk(operation) ? ' was acknowledged' : ` was${committedText(operation)}`;
         const message = `${doneBy(operation, `send ${name}`)} to ${this.#key}${how}, and no poll returned it`;
         yield {
@@ -240,28 +281,37 @@ export class Log {
     }
   }
 
-  #valueOf(name: string): Value {
-    let value = this.#values.get(name);
-    if (value === undefined) {
-      value = { sends: [], entries: [], failed: undefined, polled: undefined };
-      this.#values.set(name, value);
-    }
+  #valueOf(name: ShortName): Value {
+    const stored = this.#values.get(name);
+    if (stored !== undefined) return expanded(stored);
+    return { sends: [], entries: [], failed: undefined, polled: undefined };
+  }
+
+  #valueToChange(name: ShortName): Value {
+    const value = this.#valueOf(name);
+    this.#values.set(name, value);
     return value;
   }
 
-  #place(offset: Exact, name: string, source: Operation): Entry {
+  #addEntry(offset: Exact, name: ShortName, source: Operation): Entry {
+    const entry = { offset, name, source, knownBy: source, polled: undefined, sender: undefined };
+    this.#entries.set(offset, entry);
+    return entry;
+  }
+
+  #place(offset: Exact, name: ShortName, source: Operation): Entry {
     let entry = this.#entries.get(offset);
     if (entry === undefined) {
-      entry = { offset, name, source, knownBy: source, polled: undefined, sender: undefined };
-      this.#entries.set(offset, entry);
-      this.#valueOf(name).entries.push(entry);
+      entry = this.#addEntry(offset, name, source);
+      const value = this.#valueToChange(name);
+      value.entries = appended(value.entries, entry);
     }
     if (entry.name === name) entry.knownBy = firstToEnd(entry.knownBy, source);
     else this.#conflict(entry, name, source);
     return entry;
   }
 
-  #conflict(known: Entry, name: string, source: Operation): void {
+  #conflict(known: Entry, name: ShortName, source: Operation): void {
     const { offset } = known;
     if (this.#conflicts.has(offset)) return;
     const both = `${this.#at(known)}, and ${this.#at({ offset, name, source })}`;

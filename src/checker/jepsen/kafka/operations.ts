@@ -22,31 +22,41 @@ import { type Exact, plainNumber } from '../../history/numbers.ts';
 import { isSameValue } from '../../history/values.ts';
 import type { Operation } from '../../history.ts';
 import { field } from '../../report.ts';
+import { type ShortName, shortNameOf } from '../by-value.ts';
 import { isOk, listOf, nameOf, operationText } from '../elements.ts';
 
 export interface LogRecord {
   readonly key: string;
   /** Undefined if the client does not know it. */
   readonly offset: Exact | undefined;
-  /** Equal values have equal names. */
-  readonly name: string;
+  readonly name: ShortName;
 }
 
 export interface PolledRecord extends LogRecord {
   readonly offset: Exact;
 }
 
+type KeyOffset = readonly [key: string, offset: Exact];
+
 export interface Poll {
   /** In the order of the answer; empty without an answer. */
   readonly records: readonly PolledRecord[];
   /** Where the client asked to begin, for each key. */
-  readonly from: ReadonlyMap<string, Exact>;
+  readonly from: readonly KeyOffset[];
 }
 
 export interface LogOperation {
   readonly operation: Operation;
   readonly sends: readonly LogRecord[];
   readonly polls: readonly Poll[];
+}
+
+/** The operations that send or poll. They are read again for each pass, because keeping them all takes much memory. */
+export function* logOperationsIn(operations: readonly Operation[]): Generator<LogOperation> {
+  for (const operation of operations) {
+    const found = logOperationOf(operation);
+    if (found !== undefined) yield found;
+  }
 }
 
 /** An operation whose value does not have the form above. */
@@ -57,6 +67,10 @@ export class MalformedValue extends Error {
   }
 }
 
+/** True for a poll that is not a list of steps, and so sends nothing. */
+export const isPlainPoll = ({ f, invoke }: Operation): boolean =>
+  f === 'poll' && !Array.isArray(invoke.value);
+
 /** Undefined if the operation neither sends nor polls. Throws MalformedValue. */
 export function logOperationOf(operation: Operation): LogOperation | undefined {
   const { f, key, invoke, completion } = operation;
@@ -64,10 +78,10 @@ export function logOperationOf(operation: Operation): LogOperation | undefined {
   const answer = isAnswered ? completion?.value : undefined;
   if (f === 'send' && key !== undefined) {
     const offset = isAnswered ? offsetOf(answer, operation) : undefined;
-    const record = { key, offset, name: nameOf(invoke.value) };
+    const record = { key, offset, name: shortNameOf(invoke.value) };
     return { operation, sends: [record], polls: [] };
   }
-  if (f === 'poll' && !Array.isArray(invoke.value)) {
+  if (isPlainPoll(operation)) {
     return { operation, sends: [], polls: [pollOf(invoke.value, answer, operation)] };
   }
   if (f !== 'send' && f !== 'poll' && f !== 'txn') return undefined;
@@ -82,7 +96,7 @@ export function logOperationOf(operation: Operation): LogOperation | undefined {
     if (kind === 'send') {
       const isPlaced = Array.isArray(second) && !isSameValue(second, listOf(asked[at])[2]);
       const [offset, sent]: readonly unknown[] = isPlaced ? second : [undefined, second];
-      sends.push({ key: `${first}`, offset: offsetOf(offset, operation), name: nameOf(sent) });
+      sends.push({ key: `${first}`, offset: offsetOf(offset, operation), name: shortNameOf(sent) });
     } else if (kind === 'poll') {
       const [, from] = listOf(asked[at]);
       const hasRecords = isAnswered || !isSameValue(first, from);
@@ -109,26 +123,24 @@ function offsetOf(value: unknown, operation: Operation): Exact | undefined {
 
 function pollOf(from: unknown, answer: unknown, operation: Operation): Poll {
   const records: PolledRecord[] = [];
-  for (const [key, pairs] of Object.entries(answer ?? {})) {
-    for (const pair of listOf(pairs)) {
+  const byKey = (answer ?? {}) as Readonly<Record<string, unknown>>;
+  for (const key of Object.keys(byKey)) {
+    for (const pair of listOf(byKey[key])) {
       const [first, value] = listOf(pair);
       const offset = offsetOf(first, operation);
       if (offset === undefined) throw new MalformedValue(operation, 'a record has no offset');
-      records.push({ key, offset, name: nameOf(value) });
+      records.push({ key, offset, name: shortNameOf(value) });
     }
   }
   return { records, from: offsetsIn(from, operation) };
 }
 
-const NO_OFFSETS: ReadonlyMap<string, Exact> = new Map();
-
 /** Reads `{key: offset}`. Throws MalformedValue. */
-export function offsetsIn(value: unknown, operation: Operation): ReadonlyMap<string, Exact> {
-  if (value === undefined || value === null) return NO_OFFSETS;
-  const offsets = new Map<string, Exact>();
-  for (const key of Object.keys(value)) {
+export function offsetsIn(value: unknown, operation: Operation): readonly KeyOffset[] {
+  const offsets: KeyOffset[] = [];
+  for (const key of Object.keys(value ?? {})) {
     const offset = offsetOf(field(value, key), operation);
-    if (offset !== undefined) offsets.set(key, offset);
+    if (offset !== undefined) offsets.push([key, offset]);
   }
   return offsets;
 }

@@ -130,10 +130,5 @@ function sinceText({ operation, offset }: Position, isInternal: boolean): string
 }
 
 function memberOf<Key, Name, Value>(maps: Map<Key, Map<Name, Value>>, key: Key): Map<Name, Value> {
-  let found = maps.get(key);
-  if (found === undefined) {
-    found = new Map();
-    maps.set(key, found);
-  }
-  return found;
+  return maps.getOrInsertComputed(key, () => new Map());
 }

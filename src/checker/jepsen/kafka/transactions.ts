@@ -8,12 +8,14 @@ import { anomaly, doneBy } from '../elements.ts';
 import type { Log } from './log.ts';
 import type { LogOperation, PolledRecord } from './operations.ts';
 
-/** Finds transactions that polled their own sends, and one cycle of transactions that polled each other's. */
+/**
+ * Finds transactions that polled their own sends, and one cycle of transactions that polled each other's. `mixed` are the
+ * operations that both send and poll.
+ */
 export function* judgeIsolation(
-  operations: readonly LogOperation[],
+  mixed: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
 ): Generator<Anomaly> {
-  const mixed = operations.filter(({ sends, polls }) => sends.length > 0 && polls.length > 0);
   const nodes = new Map(mixed.map(({ operation }, node) => [operation, node]));
   const senderOf = (record: PolledRecord): Operation | undefined =>
     logs.get(record.key)?.senderOf(record);
