@@ -1,12 +1,12 @@
+/**
+ * A list of 32-bit integers for each small natural number. It replaces an array of short arrays, each of which would take
+ * nearly 200 bytes. The lists are linked, and keep the order in which their items were added.
+ */
 import { IntList } from './int-list.ts';
 
 /** The link after the last one of a chain. */
 const END = -1;
 
-/**
- * A list of 32-bit integers for each small natural number. It replaces an array of short arrays, each of which would take
- * nearly 200 bytes. The lists are linked, and keep the order in which their items were added.
- */
 export class Chains {
   // By owner.
   readonly #first = new IntList();
