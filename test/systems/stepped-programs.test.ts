@@ -132,6 +132,24 @@ test.each([
   expect([exit, failure]).toEqual([undefined, expect.stringContaining(`node 1 ${sentence}`)]);
 });
 
+test('a UDP socket that is connected to itself gets its datagrams, as in PostgreSQL 14', async () => {
+  const source = `import os, select, socket
+own = socket.socket(type=socket.SOCK_DGRAM)
+own.bind(('127.0.0.1', 0))
+own.connect(own.getsockname())
+if os.fork() == 0:
+    own.send(b'first')
+    own.send(b'second')
+    os._exit(0)
+select.select([own], [], [])
+print(own.recv(99), own.recvfrom(99) == (b'second', own.getpeername()))
+own.connect(('127.0.0.1', 9))
+own.send(b'elsewhere')`;
+  const { lines, failure } = await runPython(source);
+  expect(lines).toEqual(["b'first' True"]);
+  expect(failure).toContain('sends a UDP datagram');
+});
+
 test('a socket of the host is refused', async () => {
   const path = join(newFolder(), 'socket');
   let connections = 0;

@@ -125,8 +125,7 @@ long doBind(int fd, const struct sockaddr *address, socklen_t size) {
   if (socket->type == SOCK_DGRAM && bound.local.port != 0) refuse("listens for UDP datagrams at port %d", bound.local.port);
   const struct in6_addr *wanted = &bound.local.address;
   bool isOwn = isWildcard(wanted) || isLoopback(wanted) || IN6_ARE_ADDR_EQUAL(wanted, &shared->address);
-  /* A program that only tries whether it can send datagrams to itself learns that it cannot. */
-  if (!isOwn || (socket->type == SOCK_DGRAM && isLoopback(wanted))) return -EADDRNOTAVAIL;
+  if (!isOwn) return -EADDRNOTAVAIL;
   if (bound.local.port == 0) bound.local.port = idOf(socket);
   if (isInUse(&bound)) return -EADDRINUSE;
   socket->local = bound.local;
@@ -182,13 +181,24 @@ static void beginConnecting(int fd, struct socket *socket) {
   reportTimers(socket);
 }
 
+/*
+ * Programs connect a UDP socket to learn their own address, so only sending is refused. A socket that is connected to itself may send:
+ * PostgreSQL up to version 14 collects its statistics in that way.
+ */
+static long connectDatagrams(int fd, struct socket *socket) {
+  bool isToItself = socket->peer.port == socket->local.port && IN6_ARE_ADDR_EQUAL(&socket->peer.address, &socket->local.address);
+  struct name name = isToItself ? nameOf(idOf(socket)) : (struct name){ .family = AF_UNSPEC };
+  sys(SYS_setsockopt, fd, SOL_SOCKET, SO_SNDBUF, &(int){ SOCKET_BYTES }, sizeof(int));
+  return sys(SYS_connect, fd, &name, sizeof name);
+}
+
 long doConnect(int fd, const struct sockaddr *address, socklen_t size) {
   struct socket *socket = socketOf(fd);
   if (!socket) {
     refuseHostSocket(address, size);
     return sys(SYS_connect, fd, address, size);
   }
-  if (socket->type == SOCK_DGRAM && address->sa_family == AF_UNSPEC) return 0;
+  if (socket->type == SOCK_DGRAM && address->sa_family == AF_UNSPEC) return sys(SYS_connect, fd, address, size);
   if (socket->state == IS_CONNECTED || socket->state == IS_LISTENING) return -EISCONN;
   if (socket->state == IS_REFUSED && socket->error == 0) refuse("connects a socket again after a failure");
   bool isFirst = socket->state == IS_FRESH;
@@ -196,8 +206,7 @@ long doConnect(int fd, const struct sockaddr *address, socklen_t size) {
     long result = readEndpoint(socket, address, size, &socket->peer);
     if (result != 0) return result;
     chooseRoute(socket);
-    /* Programs connect a UDP socket to learn their own address. Only sending is refused. */
-    if (socket->type == SOCK_DGRAM) return 0;
+    if (socket->type == SOCK_DGRAM) return connectDatagrams(fd, socket);
     beginConnecting(fd, socket);
   }
   long result = socket->state == IS_CONNECTING ? awaitReady(fd, POLLOUT) : 0;
@@ -227,7 +236,8 @@ long doAccept(int fd, struct sockaddr *address, socklen_t *size, int flags) {
 long doGetName(long number, int fd, struct sockaddr *address, socklen_t *size) {
   struct socket *socket = socketOf(fd);
   if (!socket) return sys(number, fd, address, size);
-  if (number == SYS_getpeername && socket->state != IS_CONNECTED) return -ENOTCONN;
+  bool isConnected = socket->type == SOCK_DGRAM ? idAt(SYS_getpeername, fd) >= 0 : socket->state == IS_CONNECTED;
+  if (number == SYS_getpeername && !isConnected) return -ENOTCONN;
   writeEndpoint(socket, number == SYS_getpeername ? socket->peer : socket->local, address, size);
   return 0;
 }

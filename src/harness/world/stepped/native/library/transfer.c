@@ -37,9 +37,17 @@ static long receive(int fd, struct msghdr *message, int flags) {
 }
 
 long doRecvmsg(int fd, struct msghdr *message, int flags) {
+  socklen_t nameRoom = message->msg_namelen;
   long size = receive(fd, message, flags & ~MSG_WAITALL);
+  struct socket *socket = size >= 0 && (message->msg_name || flags & MSG_WAITALL) ? socketOf(fd) : NULL;
+  if (socket && socket->type == SOCK_DGRAM) {
+    /* A datagram can only come from the socket itself. */
+    message->msg_namelen = nameRoom;
+    if (message->msg_name) doGetName(SYS_getsockname, fd, message->msg_name, &message->msg_namelen);
+    return size;
+  }
   /* TCP does not name the sender. */
-  if (size >= 0 && message->msg_name && socketOf(fd)) message->msg_namelen = 0;
+  if (socket) message->msg_namelen = 0;
   if (size <= 0 || !(flags & MSG_WAITALL) || flags & MSG_PEEK) return size;
   while ((size_t)size < sizeOf(message->msg_iov, message->msg_iovlen)) {
     struct iovec rest = partAt(message->msg_iov, size);
@@ -96,7 +104,7 @@ long doRead(int fd, const struct iovec *parts, int count) {
 
 static long failToSend(int fd, long result, int flags) {
   struct socket *socket = socketOf(fd);
-  if (socket && socket->type == SOCK_DGRAM) refuse("sends a UDP datagram");
+  if (socket && socket->type == SOCK_DGRAM && result != -EAGAIN) refuse("sends a UDP datagram");
   if (result == -EPIPE || result == -ECONNRESET || (socket && result == -ENOTCONN)) result = takeError(fd, -EPIPE);
   if (result == -EPIPE && !(flags & MSG_NOSIGNAL)) sys(SYS_tgkill, ME->pid, ME->tid, SIGPIPE);
   return result;
@@ -106,6 +114,7 @@ long doSendmsg(int fd, const struct msghdr *message, int flags) {
   size_t size = sizeOf(message->msg_iov, message->msg_iovlen);
   struct msghdr next = *message;
   struct socket *addressed = next.msg_name ? socketOf(fd) : NULL;
+  if (addressed && addressed->type == SOCK_DGRAM) refuse("sends a UDP datagram");
   if (addressed) next.msg_name = NULL;
   else if (next.msg_name) refuseHostSocket(next.msg_name, next.msg_namelen);
   struct iovec rest;
