@@ -123,6 +123,22 @@ static void replaceKernelFunction(const char *name, void *function) {
   }
 }
 
+/*
+ * On arm64, Redis and Valkey read the processor's counter, which would be the real time. They do so through this variable, and keep a
+ * function that they find in it. On x86-64 they leave the counter alone, because /proc/cpuinfo does not call it constant.
+ */
+extern uint64_t (*getMonotonicUs)(void) __attribute__((weak, visibility("default")));
+
+static uint64_t readMonotonicUs(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return usOf(&now);
+}
+
+void replaceClockOfRedis(void) {
+  if (ELF_MACHINE == EM_AARCH64 && &getMonotonicUs) getMonotonicUs = readMonotonicUs;
+}
+
 /* The C library gets the time from the vDSO, without a system call. So the functions in there are overwritten with system calls. */
 void replaceKernelClock(void) {
   char *image = (char *)getauxval(AT_SYSINFO_EHDR);

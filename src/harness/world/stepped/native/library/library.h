@@ -99,6 +99,7 @@ long doClockGettime(int clock, struct timespec *time);
 long doGettimeofday(struct timeval *time, struct timezone *zone);
 long doTime(time_t *result);
 long doSleep(int clock, int flags, const struct timespec *time, struct timespec *left);
+void replaceClockOfRedis(void);
 void replaceKernelClock(void);
 
 /* timers.c */

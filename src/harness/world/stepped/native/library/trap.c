@@ -130,6 +130,7 @@ __attribute__((constructor)) static void begin(void) {
   shared = mmap((void *)(GATE + (1 << 20)), sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, SHARED_FD, 0);
   findLoader();
   replaceKernelClock();
+  replaceClockOfRedis();
   installHandler();
   if (shared->hasFilter) finishExec();
   else installFilter();
