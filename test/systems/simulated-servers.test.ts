@@ -202,15 +202,6 @@ test('a long schema takes no more simulated time than a short one', async () => 
   expect(long.startMs - short.startMs).toBeLessThan(200);
 });
 
-test('the idle threads of Redis cost few steps', async () => {
-  const steps = vi.spyOn(Stepper.prototype, 'exchange');
-  await simulate({}, async (sim) => {
-    await sim.use(redis({ settings: { 'io-threads': 4 } }));
-    await sim.sleep(100);
-  });
-  expect(steps.mock.calls.length).toBeLessThan(2000);
-});
-
 /** Each turn of a server's process switches away from the scheduler, which is the only child of the stepper's process. */
 function switchesOf(stepper) {
   const [, , pid] = stepper.folder.split('/');
@@ -276,6 +267,7 @@ test.each([
     redis({ settings: { replicaof: '127.100.9.9 1' } }),
     /the service s1 connects to port 1 of 127.100.9.9, an address outside of the simulation/,
   ],
+  [redis({ settings: { 'io-threads': 4 } }), /the setting `io-threads` cannot be simulated/],
   [redis({ image: 'redis:7' }), /an `image` cannot be simulated/],
   [service({ program: () => ({ command: ['bank'] }) }), /exit code 127.*bank.*No such file/s],
 ])('a server that cannot run is named as the cause: %#', async (used, sentence) => {

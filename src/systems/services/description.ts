@@ -82,6 +82,8 @@ export interface ServiceDescription
   readonly image: string | undefined;
   /** Present for a real server that can run on the simulated clock. Any other service is simulated as a node is. */
   readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
+  /** Present if the server's settings do not work on the simulated clock. */
+  readonly whyNotSimulated?: string | undefined;
   readonly protocol?: Protocol;
   readonly refusals?: Refusals;
   /** The script of `Watchdog` that removes the shared memory of a killed server. */

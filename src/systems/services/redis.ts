@@ -58,14 +58,29 @@ if [ -z "$name" ]; then
 fi`;
 
 /**
+ * The arguments are the server's folder, and optionally a folder of modules.
+ *
  * A power loss can tear the last command. The server then does not start until an operator has cut it off. The allocator starts its
- * thread in a way that the simulation cannot follow.
+ * thread in a way that the simulation cannot follow. On arm64 the server checks the kernel for a bug, and would exit because a
+ * simulated machine has no /proc/self/smaps.
  */
-const START = `${FIND}
+export const START = `${FIND}
 cd "$1/data" || exit
 for file in appendonly.aof appendonlydir/*.manifest; do [ ! -e "$file" ] || echo y | $name-check-aof --fix "$file"; done
-[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec $name-server ../redis.conf --jemalloc-bg-thread no
-exec $name-server ../redis.conf`;
+[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec $name-server ../redis.conf --jemalloc-bg-thread no --ignore-warnings ARM64-COW-BUG
+modules=$2
+set --
+for file in \${modules:+"$modules"/*.so}; do
+  [ ! -f "$file" ] || [ ! -s "$file" ] || [ ! -x "$file" ] || set -- "$@" --loadmodule "$file"
+done
+exec $name-server ../redis.conf "$@"`;
+
+/** The entry point of the official image loads the modules in this folder, but only if its command is `redis-server`. */
+const IMAGE_MODULES = '/usr/local/lib/redis/modules';
+
+/** Only one thread runs at a time, so a loop that waits for another thread without a system call never ends. */
+const NO_IO_THREADS =
+  'the setting `io-threads` cannot be simulated, because these threads wait for each other in busy loops. Leave it out of `settings`';
 
 export const OPEN = `# Opens the kept data with redis-cli, which gets the arguments of this script.
 ${FIND}
@@ -102,6 +117,9 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
       ? undefined
       : `${settings.requirepass}`.replace(/^(["'])(.*)\1$/, '$2');
   const hasOwnUsers = 'aclfile' in settings || users.some((user) => /^default\b/.test(`${user}`));
+  // A module that is loaded twice stops the server, so the user's own list replaces the image's.
+  const modules = 'loadmodule' in settings ? '' : IMAGE_MODULES;
+  const folders = image === undefined ? ['.'] : [MOUNT, modules];
   return describedService(options, {
     port: 6379,
     protocol: redisProtocol,
@@ -112,6 +130,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
     keepAliveMs: async () => 1000 * Number(settings['tcp-keepalive'] ?? 300) || undefined,
     durabilityNote: durabilityNoteOf(settings),
     stepped: { versionScript: `${FIND}\n$name-server --version`, stopSignal: 'SIGTERM' },
+    whyNotSimulated: Number(settings['io-threads']) > 1 ? NO_IO_THREADS : undefined,
     program({ host, port, password: requirepass = '' }: Login) {
       const all = {
         ...DURABLE,
@@ -130,7 +149,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
         [values].flat().map((value) => `${name} ${value === '' ? '""' : value}\n`),
       );
       return {
-        command: ['sh', '-c', START, 'sh', image === undefined ? '.' : MOUNT],
+        command: ['sh', '-c', START, 'sh', ...folders],
         files: { 'redis.conf': lines.join('') },
       };
     },

@@ -123,6 +123,7 @@ export function describedService(
   const stepped = steppedOf(description);
   const whyNotSimulated = (): string | undefined => {
     if (image !== undefined) return 'an `image` cannot be simulated';
+    if (description.whyNotSimulated !== undefined) return description.whyNotSimulated;
     const ofPooler = pooler && steppedOf(pooler.describe(NO_SERVICE, []));
     return (stepped && whyNotStepped(stepped)) ?? (ofPooler && whyNotStepped(ofPooler));
   };
