@@ -2,8 +2,8 @@
 # `tools` is what tests put beside it: the agent that owns a server's network namespace, with the
 # packet filter that partitions are made of.
 #
-# Plain syntax of the legacy builder. `umpire image` builds both; where the base can't be pulled it packs
-# one from the host, which has the tools in it already.
+# Plain syntax of the legacy builder. `umpire image` builds both; where the pull or the build fails, it packs
+# a base from the host, which has the tools in it already.
 ARG BASE_IMAGE=node:26-slim
 
 FROM ${BASE_IMAGE} AS server
@@ -14,7 +14,8 @@ ENTRYPOINT ["node", "--max-semi-space-size=16", "/opt/umpire/main.mjs"]
 CMD ["zoo.cfg"]
 
 FROM ${BASE_IMAGE} AS tools
-RUN { command -v iptables && command -v tcpdump; } || { apt-get update \
+# tcpdump is optional, so a packed base, which has no apt-get, may lack it.
+RUN { command -v iptables && { command -v tcpdump || ! command -v apt-get; }; } || { apt-get update \
     && apt-get install -y --no-install-recommends iptables nftables iproute2 procps tcpdump \
     && rm -rf /var/lib/apt/lists/*; }
 COPY agent.mjs /opt/umpire/agent.mjs

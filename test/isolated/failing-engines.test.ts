@@ -1,6 +1,6 @@
 /** An unusual engine is used if a run can work in it. Any other gives a reason to use processes. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import Module from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,6 +34,7 @@ async function hostWith(quirks: Quirks, timeoutMs = ''): Promise<Host> {
   const engine = new MockEngine(quirks);
   await engine.listen(join(folder, 'engine.sock'));
   vi.stubEnv('HOME', folder);
+  vi.stubEnv('XDG_CACHE_HOME', undefined);
   vi.stubEnv('DOCKER_HOST', `unix://${join(folder, 'engine.sock')}`);
   vi.stubEnv('UMPIRE_BASE_IMAGE', undefined);
   vi.stubEnv('UMPIRE_ENGINE_TIMEOUT_MS', timeoutMs);
@@ -101,6 +102,11 @@ test.each<[string, Quirks, RegExp, string?]>([
     /cannot be pulled.*out of order/,
   ],
   ['garbles a build', { lacksImages: true, babbles: /build/ }, /cannot be built/],
+  [
+    'fails in a build',
+    { lacksImages: true, brokenBase: 'node:26-slim' },
+    /exit code 100\n {2}E: no mirror$/,
+  ],
   ['cannot describe itself', { fails: /info/ }, /engine.sock fails.*out of order/],
   ['makes no network', { fails: /networks.create/ }, /out of order/],
   ['starts only one container', { fails: /2-agent.start/ }, /out of order/],
@@ -109,9 +115,9 @@ test.each<[string, Quirks, RegExp, string?]>([
   ['lets no user write', { mayWrite: () => false }, /501:20: cp: Permission denied.*0:0: cp/],
   ['isolates containers', { links: 'never open' }, /cannot reach each other/, '1200'],
   ['publishes no port', { publishesNothing: true }, /published port/, '1200'],
-  ['never answers', { hangs: /version/ }, /did not answer GET .version/, '50'],
+  ['never answers', { hangs: /ping/ }, /did not answer GET ._ping/, '50'],
   ['hangs in a start', { hangs: /start/ }, /did not answer POST .*start/, '600'],
-  ['hangs in an answer', { stopsHalfway: /version/ }, /did not answer GET .version/, '100'],
+  ['hangs in an answer', { stopsHalfway: /version/ }, /did not answer GET .version/, '600'],
   [
     'hangs in a pull',
     { lacksImages: true, stopsHalfway: /images.create/ },
@@ -127,6 +133,29 @@ test.each<[string, Quirks, RegExp, string?]>([
     expect([...engine.containers.keys()]).toEqual([]);
   },
 );
+
+test('an engine that shares only the home folder gets all its mounts from there', async () => {
+  const isShared = (bind: string): boolean => bind.startsWith(`${process.env.HOME}/`);
+  const { engine, makeWorld } = await hostWith({ mayWrite: (_, bind) => isShared(bind) });
+  const world = await makeWorld(['ack-before-flush']);
+  expect(await start(world)).toBeUndefined();
+  const binds = [...engine.containers.values()].flatMap((one) => one.HostConfig?.Binds ?? []);
+  await stop(world);
+  expect(binds.map(isShared)).toEqual(Array(6).fill(true));
+  expect(readdirSync(join(process.env.HOME ?? '', '.cache/umpire/runs'))).toEqual([]);
+});
+
+test('behind a mirror and a proxy, only the base is pulled, and builds get the proxy', async () => {
+  const { engine, why } = await hostWith({ lacksImages: true });
+  vi.stubEnv('TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX', 'mirror.invalid/hub/');
+  vi.stubEnv('http_proxy', 'http://proxy.invalid:3128');
+  expect(await why()).toBeUndefined();
+  expect(engine.asked.filter((line) => line === 'POST /images/create')).toHaveLength(1);
+  expect(engine.buildArguments[0]).toMatchObject({
+    BASE_IMAGE: 'mirror.invalid/hub/node:26-slim',
+    HTTP_PROXY: 'http://proxy.invalid:3128',
+  });
+});
 
 test('a clock is compared with the kernel that its server runs on', async () => {
   const { engine, makeWorld } = await hostWith({});

@@ -16,6 +16,6 @@ export function isDiskFull(error: unknown): boolean {
 export const MAKE_SPACE = 'Free some space there, or set TMPDIR to a folder on another disk.';
 
 /** Makes a folder whose name begins with `prefix`. The caller removes it. */
-export function makeTemporaryFolder(prefix: string): string {
-  return mkdtempSync(join(process.env[SCRATCH] ?? tmpdir(), prefix));
+export function makeTemporaryFolder(prefix: string, parent?: string): string {
+  return mkdtempSync(join(parent ?? process.env[SCRATCH] ?? tmpdir(), prefix));
 }

@@ -49,7 +49,7 @@ export interface Testbed<E extends Engine = Engine> {
   /** For a test file: the world in which its programs would be simulated. Rejects if they cannot be. */
   programWorld?(plan: Plan): Promise<World>;
   /** The reason why this host cannot run containers; undefined if it can. */
-  whyNoContainers(say: (text: string) => void): Promise<string | undefined>;
+  whyNoContainers(say: (text: string, isWarning?: boolean) => void): Promise<string | undefined>;
 }
 
 /** Opens the testbed for the stored plans of one kind of system. */

@@ -20,6 +20,8 @@ export interface Quirks {
   readonly stopsHalfway?: RegExp;
   readonly babbles?: RegExp;
   readonly lacksImages?: boolean;
+  /** A build on this base fails in `apt-get`. */
+  readonly brokenBase?: string;
   readonly securityOptions?: readonly string[];
   readonly mayWrite?: (user: string, bind: string) => boolean;
   readonly links?: 'always open' | 'never open';
@@ -42,6 +44,7 @@ export class MockEngine {
   readonly asked: string[] = [];
   /** By name, which is also the id. */
   readonly containers = new Map<string, ContainerCreateOptions>();
+  readonly buildArguments: Record<string, string>[] = [];
   readonly #quirks: Quirks;
   readonly #images = new Set<string>();
   readonly #streams = new Map<string, Duplex>();
@@ -53,7 +56,11 @@ export class MockEngine {
 
   constructor(quirks: Quirks) {
     this.#quirks = quirks;
-    this.#api.on('upgrade', (request, socket) => this.#attach(request, socket));
+    this.#api.on('upgrade', (request, socket, body) => {
+      // As Podman does, it passes the body of the request on to the container.
+      socket.unshift(body);
+      this.#attach(request, socket);
+    });
   }
 
   async listen(socketPath: string): Promise<void> {
@@ -85,6 +92,8 @@ export class MockEngine {
   #answer(line: string, query: URLSearchParams, body: string): [number, unknown?] {
     const [, kind, name = '', verb] = line.split('/');
     switch (line) {
+      case 'GET /_ping':
+        return [200];
       case 'GET /version':
         return [200, { Version: '28.0.0' }];
       case 'GET /info':
@@ -99,15 +108,28 @@ export class MockEngine {
       case 'POST /networks/create':
         return [201];
       case 'POST /build':
+        return [200, this.#build(query)];
       case 'POST /images/create':
-        this.#images.add(query.get('t') ?? `${query.get('fromImage')}:${query.get('tag')}`);
+        this.#images.add(`${query.get('fromImage') ?? query.get('repo')}:${query.get('tag')}`);
         return [200];
       case 'POST /containers/create':
         this.containers.set(query.get('name') ?? '', JSON.parse(body) as ContainerCreateOptions);
         return [201, { Id: query.get('name') }];
     }
     if (kind !== 'images') return this.#aboutContainer(name, verb);
-    return this.#quirks.lacksImages && !this.#images.has(name) ? [404] : [200, { Id: name }];
+    const Id = line.slice('GET /images/'.length, -'/json'.length);
+    // No engine has the name that testcontainers makes of one of our images and a mirror.
+    const isMissing = this.#quirks.lacksImages ? !this.#images.has(Id) : Id.includes('/umpire-');
+    return isMissing ? [404] : [200, { Id }];
+  }
+
+  #build(query: URLSearchParams): object {
+    const given = JSON.parse(query.get('buildargs') ?? '{}') as Record<string, string>;
+    this.buildArguments.push(given);
+    if (given.BASE_IMAGE === this.#quirks.brokenBase)
+      return { stream: '\u001b[91mE: no mirror\n', errorDetail: { message: 'exit code 100' } };
+    this.#images.add(query.get('t') ?? '');
+    return {};
   }
 
   /** A watchdog removes all that is listed, so the filter for its run has to work. */
@@ -116,11 +138,16 @@ export class MockEngine {
     const [key = '', value] = label[0]?.split('=') ?? [];
     return [...this.containers]
       .filter(([, { Labels }]) => value === undefined || Labels?.[key] === value)
-      .map(([Id, { Labels }]) => ({ Id, Labels, Names: [] }));
+      .map(([Id, { Labels }]) => ({ Id, Labels, Names: [`/${Id}`] }));
   }
 
   #aboutContainer(name: string, verb = 'remove'): [number, unknown?] {
     if (verb === 'json') return [200, this.#inspect(name)];
+    // As Podman does.
+    const isJoined = this.containers
+      .values()
+      .some(({ HostConfig }) => HostConfig?.NetworkMode === `container:${name}`);
+    if (verb === 'remove' && isJoined) return [500, { message: 'it has dependent containers' }];
     if (verb === 'start') this.#start(name);
     if (verb === 'kill' || verb === 'remove') this.#streams.get(name)?.end();
     if (verb === 'remove') this.containers.delete(name);

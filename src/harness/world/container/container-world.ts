@@ -75,6 +75,8 @@ export interface ContainerHost {
   readonly captureMissing: string | undefined;
   /** Facts about the Compose project, which also depend on variables and override files. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
+  /** Present if the engine cannot mount the temporary folder of the system: a folder that it can mount. */
+  readonly sharedFolder?: string | undefined;
   /** If it fails, it leaves nothing behind. */
   launch(request: LaunchRequest): Promise<Launched>;
 }
@@ -91,7 +93,7 @@ export class ContainerWorld extends RealWorld {
 
   constructor(options: ContainerWorldOptions) {
     requireWorld('container');
-    super(options);
+    super({ ...options, temporaryParent: options.host.sharedFolder });
     this.#containerOptions = options;
   }
 

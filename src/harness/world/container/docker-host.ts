@@ -65,6 +65,7 @@ export class DockerHost implements ContainerHost {
   /** The reason why the messages between peers cannot be recorded here; undefined if they can. */
   readonly captureMissing: string | undefined;
   readonly environment: ContainerHost['environment'];
+  readonly sharedFolder: string | undefined;
   readonly #options: DockerHostOptions;
   readonly #findings: Findings;
 
@@ -77,6 +78,7 @@ export class DockerHost implements ContainerHost {
       disk: options.compose && 'the volumes of a Compose file are on no disk of the harness',
     });
     this.captureMissing = examination.capture;
+    this.sharedFolder = examination.access.sharedFolder;
     const { compose } = options;
     this.environment = compose && {
       'compose services': Object.keys(compose.file.services).sort().join(', '),
@@ -92,11 +94,7 @@ export class DockerHost implements ContainerHost {
     process.env.DOCKER_HOST = host;
     // Ports are published on loopback. Inside a container, testcontainers would pull an image to look for a gateway.
     process.env.TESTCONTAINERS_HOST_OVERRIDE ??= '127.0.0.1';
-    const [candidates] = await allEnded([
-      mountCandidates(docker),
-
-      sweep(docker),
-    ]);
+    const [candidates] = await allEnded([mountCandidates(docker), sweep(docker)]);
     const run = new Run(options);
     const findings = await run.examine(candidates).catch((error: unknown) => run.abandon(error));
     await run.release();
@@ -201,7 +199,14 @@ class Run {
     access: MountAccess,
   ): Promise<ContainerAgent[]> {
     const { engine, toolsImage } = this.#options;
-    const project = { name: `umpire-${this.#id}`, labels: this.#labels, toolsImage, directory };
+    const { Os, Architecture } = await engine.docker.getImage(toolsImage).inspect();
+    const project = {
+      name: `umpire-${this.#id}`,
+      labels: this.#labels,
+      toolsImage,
+      toolsPlatform: `${Os}/${Architecture}`,
+      directory,
+    };
     this.#project = new ComposeProject(engine.docker, compose, project);
     this.#watchdog.addFolder(directory);
     await this.#project.createAgents((paths, folder) =>

@@ -1,7 +1,7 @@
 /** The Docker engine of this host: its address, and the objects in it that belong to this project. */
 import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
-import type { ImageInfo } from 'dockerode';
+import type { ContainerInfo, ImageInfo } from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import { whyNotUsable } from '../../../build/optional-packages.ts';
 import { ownerState } from '../../support/process-owner.ts';
@@ -25,6 +25,8 @@ export async function findEngine(
   if (obstacle !== undefined) return obstacle.why;
   const unusable = whyNotUsable(['dockerode', 'testcontainers']);
   if (unusable !== undefined && places.some(isThere)) return `${unusable.why}: ${unusable.remedy}`;
+  if (places.every((place) => place.source === '' && !isThere(place)))
+    return 'no socket of Docker or Podman was found, and DOCKER_HOST is not set';
   const failures: string[] = [];
   for (const { source, host, problem = '' } of places) {
     const found = host === undefined ? problem : await connect(host);
@@ -50,6 +52,8 @@ async function connect(named: string): Promise<Engine | string> {
     const { default: DockerClient } = await import('dockerode');
     const docker = new DockerClient(address);
     limitRequests(docker);
+    // Only this request has a short time limit. Podman starts several programs to report its version.
+    await docker.ping();
     const { Version: version } = await docker.version();
     if (typeof version !== 'string') return 'the program that answers there is not a Docker engine';
     return { docker, host: hostOf(address), version };
@@ -90,6 +94,23 @@ export interface Leftovers {
 
 type Labels = Readonly<Record<string, string>>;
 
+const isAgent = ({ Names }: ContainerInfo): boolean => Names[0]?.endsWith('-agent') === true;
+
+/** The services of a Compose file can also share namespaces. A container that Podman refuses for that reason goes after the others. */
+async function removeContainers(docker: Docker, all: readonly ContainerInfo[]): Promise<void> {
+  const refused: ContainerInfo[] = [];
+  const remove = async (container: ContainerInfo): Promise<void> => {
+    try {
+      await unlessGone(docker.getContainer(container.Id).remove({ force: true, v: true }));
+    } catch (error) {
+      if (!messageOf(error).includes('has dependent containers')) throw error;
+      if (refused.push(container) === all.length) throw error;
+    }
+  };
+  await Promise.all(all.map(remove));
+  if (refused.length > 0) await removeContainers(docker, refused);
+}
+
 /** Containers first, then the networks that they were in, and the volumes and images of a Compose project. */
 async function removeWhere(
   docker: Docker,
@@ -104,10 +125,12 @@ async function removeWhere(
     isWanted(Labels ?? {}),
   );
   if (!isDry) {
-    const removed = containers.map(({ Id }) =>
-      unlessGone(docker.getContainer(Id).remove({ force: true, v: true })),
+    // Podman refuses to remove a container while another uses its network namespace.
+    const { agents = [], others = [] } = Object.groupBy(containers, (one) =>
+      isAgent(one) ? 'agents' : 'others',
     );
-    await Promise.all(removed);
+    await removeContainers(docker, others);
+    await removeContainers(docker, agents);
     await Promise.all(networks.map(({ Id }) => unlessGone(docker.getNetwork(Id).remove())));
     for (const { Name, Labels } of (await docker.listVolumes({ filters })).Volumes ?? [])
       if (isWanted(Labels)) await unlessGone(docker.getVolume(Name).remove());
@@ -130,7 +153,7 @@ export async function removeRun(docker: Docker, run: string): Promise<void> {
  */
 export async function sweep(docker: Docker, options = { isDry: false }): Promise<Leftovers> {
   const containers = await docker.listContainers({ all: true, filters: { label: [RUN_LABEL] } });
-  const agents = containers.filter(({ Names }) => Names[0]?.endsWith('-agent'));
+  const agents = containers.filter(isAgent);
   const isLeft = (labels: Labels): boolean => {
     const state = ownerState(labels[OWNER_LABEL] ?? '');
     if (state !== 'unknown') return state === 'dead';

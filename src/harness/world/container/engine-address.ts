@@ -72,8 +72,8 @@ function usualSockets({ XDG_RUNTIME_DIR: runtime }: Environment): readonly strin
 
 /** Undefined if the current context is the default one. */
 function contextPlace(environment: Environment): EnginePlace | undefined {
-  const directory = environment.DOCKER_CONFIG || join(homedir(), '.docker');
-  const name = environment.DOCKER_CONTEXT || currentContext(directory);
+  const directory = configFolder(environment);
+  const name = environment.DOCKER_CONTEXT || clientConfig(environment).currentContext;
   if (name === undefined || name === '' || name === 'default') return undefined;
   const source = `the context ${JSON.stringify(name)}`;
   const id = createHash('sha256').update(name).digest('hex');
@@ -87,13 +87,22 @@ function contextPlace(environment: Environment): EnginePlace | undefined {
   }
 }
 
+/** The part of `config.json` that Umpire uses. */
+interface ClientConfig {
+  readonly currentContext?: string;
+  /** By the address of an engine, or `default`. */
+  readonly proxies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+}
+
+const configFolder = (environment: Environment): string =>
+  environment.DOCKER_CONFIG || join(homedir(), '.docker');
+
 /** Like the `docker` command, treats a missing or broken file as empty. */
-function currentContext(directory: string): string | undefined {
+export function clientConfig(environment: Environment): ClientConfig {
   try {
-    const text = readFileSync(join(directory, 'config.json'), 'utf8');
-    return (JSON.parse(text) as { currentContext?: string }).currentContext;
+    return JSON.parse(readFileSync(join(configFolder(environment), 'config.json'), 'utf8')) ?? {};
   } catch {
-    return undefined;
+    return {};
   }
 }
 

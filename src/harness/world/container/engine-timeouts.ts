@@ -1,6 +1,7 @@
 /** Time limits for a Docker engine. An engine that hangs causes an error, and leaves no connection open. */
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { stripVTControlCharacters } from 'node:util';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../support/harness-error.ts';
 
@@ -49,7 +50,7 @@ const PING_TIMEOUT_MS = 3000;
 export function limitRequests({ modem }: Docker): void {
   const usualMs = engineTimeoutMs();
   const limitsMs = new Map([
-    ['/version', Math.min(usualMs, PING_TIMEOUT_MS)],
+    ['/_ping', Math.min(usualMs, PING_TIMEOUT_MS)],
     ['/build', IMAGE_FACTOR * usualMs],
     ['/images/create', IMAGE_FACTOR * usualMs],
   ]);
@@ -57,8 +58,11 @@ export function limitRequests({ modem }: Docker): void {
   modem.dial = (options, callback) => {
     const [path = ''] = options.path.split('?');
     const connection = new AbortController();
+    const request = { ...options, abortSignal: connection.signal };
+    // dockerode repeats the options of `attach` as a body, which Podman passes on to the container's standard input.
+    if (options.hijack === true) request.file = Buffer.alloc(0);
     const answer = new Promise<object | null>((answered, failed) => {
-      dial({ ...options, abortSignal: connection.signal }, (error, result) => {
+      dial(request, (error, result) => {
         if (error) failed(error);
         else answered(result);
       });
@@ -72,16 +76,34 @@ export function limitRequests({ modem }: Docker): void {
   };
 }
 
-/** Waits for a pull, an import or a build. The engine reports their failures in the stream, not by the HTTP status. */
+interface ProgressLine {
+  /** The output of a build. */
+  readonly stream?: string;
+  readonly errorDetail?: { readonly message?: string };
+  /** Deprecated in favor of `errorDetail`. */
+  readonly error?: string;
+}
+
+const SHOWN_LINES = 12;
+
+/**
+ * Waits for a pull, an import or a build. The engine reports their failures in the stream, not by the HTTP status. The error of a
+ * build ends with the last lines of its output.
+ */
 export async function followProgress(input: NodeJS.ReadableStream): Promise<void> {
   const lines = createInterface({ input })[Symbol.asyncIterator]();
   const timeoutMs = IMAGE_FACTOR * engineTimeoutMs();
+  let output = '';
   try {
     for (;;) {
       const { done, value } = await awaitEngine('report progress', lines.next(), timeoutMs);
       if (done === true) return;
-      const { error } = JSON.parse(value.trim() || '{}') as { readonly error?: string };
-      if (error !== undefined) throw new Error(error);
+      const { stream = '', errorDetail, error } = JSON.parse(value.trim() || '{}') as ProgressLine;
+      output += stream;
+      const failure = errorDetail?.message ?? error;
+      if (failure === undefined) continue;
+      const shown = stripVTControlCharacters(output).match(/\S.*/g) ?? [];
+      throw new Error([failure.trim(), ...shown.slice(-SHOWN_LINES)].join('\n  '));
     }
   } finally {
     (input as Readable).destroy();

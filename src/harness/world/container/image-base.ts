@@ -23,6 +23,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join } from 'node:path';
 import type Docker from 'dockerode';
+import { messageOf } from '../../../base/thrown.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { followProgress } from './engine-timeouts.ts';
 import { IMAGE_LABEL } from './labels.ts';
@@ -104,7 +105,7 @@ function contentsOf({ needed, wanted, trees }: HostPackage): Contents {
     throw new HarnessError(
       'base-image-missing',
       'only a Linux host can be packed into a base image',
-      'make the image available to the engine, or name another: umpire image --base NAME',
+      'Set UMPIRE_BASE_IMAGE to the name of an image, or unset it.',
     );
   }
   const programs = new Map([['node', process.execPath]]);
@@ -115,7 +116,7 @@ function contentsOf({ needed, wanted, trees }: HostPackage): Contents {
       throw new HarnessError(
         'base-image-missing',
         `the base image cannot be packed from this host: it has no ${name}`,
-        'name an image instead: umpire image --base NAME',
+        'Set UMPIRE_BASE_IMAGE to the name of an image.',
       );
     }
   }
@@ -222,6 +223,13 @@ export async function packHostBase(docker: Docker, packed: HostPackage): Promise
     });
     await followProgress(answer);
     return tag;
+  } catch (error) {
+    if (error instanceof HarnessError) throw error;
+    throw new HarnessError(
+      'base-image-missing',
+      `the base image cannot be packed from this host: ${messageOf(error).trim()}`,
+      'Repair the engine, or set UMPIRE_BASE_IMAGE to the name of an image.',
+    );
   } finally {
     // If the engine stopped reading, tar would wait for ever.
     tar?.kill();

@@ -1,8 +1,10 @@
 /** How a server's container gets a directory of this host that both the server and the harness can write. */
-import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
+import { usualCacheFolder } from '../../../build/user-cache.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { MOUNT } from './agent-protocol.ts';
 import { awaitEngine } from './engine-timeouts.ts';
@@ -16,6 +18,8 @@ export interface MountAccess {
   readonly user: string;
   /** SELinux keeps containers from files that are not labelled for them. */
   readonly isRelabelled: boolean;
+  /** Present if mounted directories have to be below this folder instead of the temporary folder. */
+  readonly sharedFolder?: string;
 }
 
 export function bindOf(from: string, to: string, mode: 'ro' | 'rw', access: MountAccess): string {
@@ -24,7 +28,8 @@ export function bindOf(from: string, to: string, mode: 'ro' | 'rw', access: Moun
 
 /**
  * The ways to try, the likely one first. A rootless engine maps root in a container to its own user, unless it is set
- * to keep ids. Some engines in a virtual machine do the same without reporting it.
+ * to keep ids. Some engines in a virtual machine do the same without reporting it. Colima and Docker Desktop for Linux share
+ * only the home folder with their virtual machine, so the user's cache folder is tried after the temporary folder.
  */
 export async function mountCandidates(docker: Docker): Promise<MountAccess[]> {
   const info = (await docker.info()) as { readonly SecurityOptions?: readonly string[] | null };
@@ -32,7 +37,9 @@ export async function mountCandidates(docker: Docker): Promise<MountAccess[]> {
     (info.SecurityOptions ?? []).some((option) => option.split(',').includes(`name=${name}`));
   const own = `${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`;
   const users = new Set(has('rootless') ? ['0:0', own] : [own, '0:0']);
-  return [...users].map((user) => ({ user, isRelabelled: has('selinux') }));
+  const ways = [...users].map((user) => ({ user, isRelabelled: has('selinux') }));
+  const sharedFolder = join(usualCacheFolder(), 'runs');
+  return [...ways, ...ways.map((way) => ({ ...way, sharedFolder }))];
 }
 
 export interface Trial extends Pick<PodSettings, 'docker' | 'name' | 'labels' | 'networkMode'> {
@@ -44,36 +51,48 @@ export async function findMountAccess(
   candidates: readonly MountAccess[],
   trial: Trial,
 ): Promise<MountAccess> {
-  const folder = makeTemporaryFolder('umpire-mount-');
   const failures: string[] = [];
-  try {
-    for (const [index, access] of candidates.entries()) {
-      try {
-        await tryMount(join(folder, `${index}`), access, {
-          ...trial,
-          name: `${trial.name}-${index}`,
-        });
-        return access;
-      } catch (error) {
-        failures.push(`as user ${access.user}: ${messageOf(error)}`);
-      }
+  for (const [index, access] of candidates.entries()) {
+    try {
+      await tryMount(access, { ...trial, name: `${trial.name}-${index}` });
+      return access;
+    } catch (error) {
+      failures.push(
+        `in ${access.sharedFolder ?? tmpdir()} as user ${access.user}: ${messageOf(error)}`,
+      );
     }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
   }
   throw new Error(
-    `a container cannot use a directory in ${join(folder, '..')}, which TMPDIR chooses (${failures.join('; ')})`,
+    `a container cannot use a directory of this host (${failures.join('; ')}). Set TMPDIR to a folder that the engine shares`,
   );
 }
 
-async function tryMount(directory: string, access: MountAccess, trial: Trial): Promise<void> {
-  const [original, copy] = [join(directory, 'original'), join(directory, 'copy')];
-  mkdirSync(directory);
-  writeFileSync(original, 'umpire');
-  const lastWords = await runIn(directory, ['cp', 'original', 'copy'], access, trial);
-  if (!existsSync(copy)) throw new Error(lastWords ?? 'the file that it wrote is not on this host');
-  const { uid } = statSync(copy);
-  if (uid !== statSync(original).uid) throw new Error(`its files belong to the user ${uid} here`);
+async function tryMount(access: MountAccess, trial: Trial): Promise<void> {
+  const { sharedFolder } = access;
+  if (sharedFolder !== undefined) mkdirSync(sharedFolder, { recursive: true, mode: 0o700 });
+  const folder = makeTemporaryFolder('umpire-mount-', sharedFolder);
+  try {
+    // As in a run, the mounted directory lies within a private one.
+    const directory = join(folder, 'mounted');
+    const [original, copy] = [join(directory, 'original'), join(directory, 'copy')];
+    mkdirSync(directory);
+    writeFileSync(original, 'umpire');
+    const lastWords = await runIn(directory, ['cp', 'original', 'copy'], access, trial);
+    if (!existsSync(copy))
+      throw new Error(lastWords ?? 'the file that it wrote is not on this host');
+    const { uid } = statSync(copy);
+    if (uid !== statSync(original).uid) throw new Error(`its files belong to the user ${uid} here`);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** A path at which the engine sees a temporary file: the file itself, or a copy beside the `directory` of a server. */
+export function shareFile(path: string, directory: string, access: MountAccess): string {
+  if (access.sharedFolder === undefined) return path;
+  const copy = join(dirname(directory), `${basename(directory)}-${basename(path)}`);
+  cpSync(path, copy, { force: false });
+  return copy;
 }
 
 /** It does not follow links. */

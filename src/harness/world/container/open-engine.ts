@@ -6,9 +6,7 @@ import { bundleOnce } from '../../support/bundles.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { type Engine, findEngine } from './docker.ts';
 import type { DockerHost, DockerHostOptions } from './docker-host.ts';
-import type { Images, StageProgram } from './images.ts';
-
-type Say = (text: string) => void;
+import type { Images, Say, StageProgram } from './images.ts';
 
 export interface OpenEngine<Stage extends string> {
   readonly engine: Engine;

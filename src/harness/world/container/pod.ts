@@ -9,6 +9,7 @@ import type { ContainerCreateOptions, HostConfig } from 'dockerode';
 import {
   GenericContainer,
   getContainerRuntimeClient,
+  PullPolicy,
   type StartedTestContainer,
   type WaitStrategy,
 } from 'testcontainers';
@@ -104,6 +105,10 @@ class Pod extends GenericContainer {
 
   constructor(image: string, settings: PodSettings) {
     super(image);
+    // The image is local, but testcontainers puts TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX in front of its name.
+    Object.assign(this.imageName, { string: image });
+    this.createOpts.Image = image;
+    this.withPullPolicy(PullPolicy.neverPull());
     const { name, labels, create, host, networkMode, publishedPorts = [] } = settings;
     this.#onCreated = settings.onCreated;
     this.withName(name).withLabels(labels).withNetworkMode(networkMode).withWaitStrategy(noWait);

@@ -25,7 +25,7 @@ import type { NodeStarts } from '../shared/node-starts.ts';
 import { MOUNT } from './agent-protocol.ts';
 import type { ContainerAgent } from './container-agent.ts';
 import { awaitEngine } from './engine-timeouts.ts';
-import { bindOf, type MountAccess } from './mounts.ts';
+import { bindOf, type MountAccess, shareFile } from './mounts.ts';
 import { attach, type Streams, startPod } from './pod.ts';
 import { containerState, requireImage } from './user-image.ts';
 
@@ -312,7 +312,9 @@ export class ServerContainer implements RealServer {
         Binds: [
           bindOf(directory, MOUNT, 'rw', access),
           ...(dataPath === undefined ? [] : [bindOf(this.dataDir, dataPath, 'rw', access)]),
-          ...[...server.mounts].map(([from, to]) => bindOf(from, to, 'ro', access)),
+          ...[...server.mounts].map(([from, to]) =>
+            bindOf(shareFile(from, directory, access), to, 'ro', access),
+          ),
         ],
       },
       onCreated: async (id) => {

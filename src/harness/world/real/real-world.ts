@@ -87,6 +87,8 @@ export interface RealWorldOptions {
   readonly seed: string;
   /** Servers' directories are made in it and stay; default: a temporary one that `stop` removes. */
   readonly directory?: string;
+  /** The parent of that temporary directory. Default: the temporary folder of the system. */
+  readonly temporaryParent?: string | undefined;
   /** The folder of the test file. Default: the working directory. */
   readonly folder?: string;
   /** Node.js with its options, for nodes that are modules. Default: that of this process, without options. */
@@ -214,7 +216,8 @@ export abstract class RealWorld extends BaseWorld implements World {
       for (const event of UNHANDLED) process.on(event, this.#unhandled);
     }
     if (options.directory !== undefined) mkdirSync(options.directory, { recursive: true });
-    this.directory = options.directory ?? makeTemporaryFolder('umpire-world-');
+    this.directory =
+      options.directory ?? makeTemporaryFolder('umpire-world-', options.temporaryParent);
     this.machines = {
       kind: 'real',
       disks: this.#disks,

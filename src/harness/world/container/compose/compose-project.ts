@@ -11,12 +11,11 @@ import { buildOrder } from './built-images.ts';
 import { type ComposeService, composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
 import type { ComposeNode, ComposeSystem } from './compose-system.ts';
 import { DatabaseTarget } from './database-target.ts';
-import { foreignMount, keepsData, kindOf } from './host-paths.ts';
+import { assertionsFolder, foreignMount, keepsData, kindOf, mountOf } from './host-paths.ts';
 import type { OtherService } from './other-service.ts';
 import {
   agentOf,
   assertionMembers,
-  assertionsFolder,
   buildsOf,
   dockerfileOf,
   type Project,
@@ -82,8 +81,11 @@ export class ComposeProject {
         await this.#docker.getContainer(Id).inspect(),
       ]),
     );
+    const sources = Object.values(projectFile(this.#system, this.#project).services)
+      .flatMap(({ volumes = [] }) => volumes)
+      .flatMap((volume) => mountOf(volume).source ?? []);
     for (const [service, info] of this.#containers) {
-      const foreign = foreignMount(info, this.#project);
+      const foreign = foreignMount(info, this.#project, sources);
       if (foreign !== undefined)
         throw refusalOf(this.#system.path)(
           `${service} could write to ${foreign}, which is no copy of the run.`,

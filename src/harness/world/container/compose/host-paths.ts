@@ -1,4 +1,5 @@
 /** Keeps the containers of a run away from the user's files and volumes. All comparisons are between real paths. */
+import { hash } from 'node:crypto';
 import {
   existsSync,
   readdirSync,
@@ -156,21 +157,37 @@ export function planCopies(file: ComposeFile, folders: readonly string[], refuse
   return { copied: [...new Set(copied.filter((path) => !isInner(path)))].sort(), warnings };
 }
 
-/** The first mount of a created container through which it could change something that does not belong to the run. */
+/** Each service has a file in this folder. It lies among the copies, because a container may write only there. */
+export const assertionsFolder = ({ copies }: { readonly copies: string }): string =>
+  join(copies, '.umpire-assertions');
+
+/** Docker Desktop reports a path of the host behind a prefix, and one of WSL by its hash. `known` are the paths that it may mean. */
+function hostPathOf(source: string, known: readonly string[]): string {
+  const digest = /\/docker-desktop-bind-mounts\/[^/]+\/([\da-f]{64})$/.exec(source)?.[1];
+  return (
+    known.find((path) => hash('sha256', path) === digest) ?? source.replace(/^\/host_mnt\//, '/')
+  );
+}
+
+/**
+ * The first mount of a created container through which it could change something that does not belong to the run. `sources` are those
+ * of the mounts in the run's Compose file.
+ */
 export function foreignMount(
   { Mounts }: Pick<Docker.ContainerInspectInfo, 'Mounts'>,
   project: { readonly name: string; readonly copies: string },
+  sources: readonly string[] = [],
 ): string | undefined {
+  const known = [assertionsFolder(project), ...sources];
   const isApart = ({ Type, RW, Name = '', Source }: (typeof Mounts)[number]): boolean => {
     if (!RW || Type === 'tmpfs') return true;
     if (Type === 'volume') return Name.startsWith(`${project.name}_`) || /^[\da-f]{64}$/.test(Name);
-    // Docker Desktop names the paths of the host behind a prefix.
-    const real = realPathOf(Source.replace(/^\/host_mnt\//, '/'));
+    const real = realPathOf(hostPathOf(Source, known));
     const kind = kindOf(real);
     return (
       kind === 'special' || (kind !== 'hidden' && isWithin(real, [realPathOf(project.copies)]))
     );
   };
   const mount = Mounts.find((one) => !isApart(one));
-  return mount && (mount.Name ?? realPathOf(mount.Source));
+  return mount && (mount.Name ?? realPathOf(hostPathOf(mount.Source, known)));
 }

@@ -10,12 +10,14 @@ import { builderOf, buildOf, type RunBuild } from './built-images.ts';
 import { type ComposeService, type Mount, networksOf, type Resources } from './compose-file.ts';
 import { ruleOf } from './compose-keys.ts';
 import type { ComposeSystem } from './compose-system.ts';
-import { deviceOf, isWithin, kindOf, mountOf, realPathOf } from './host-paths.ts';
+import { assertionsFolder, deviceOf, isWithin, kindOf, mountOf, realPathOf } from './host-paths.ts';
 
 export interface Project {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly toolsImage: string;
+  /** Of `toolsImage`, such as `linux/arm64`. Without it, Compose asks for DOCKER_DEFAULT_PLATFORM. */
+  readonly toolsPlatform: string;
   /** Changed Dockerfiles lie in this folder. */
   readonly directory: string;
   /** The copies lie in this folder, under their whole paths. */
@@ -36,9 +38,6 @@ const OF_NETWORK = [
 ];
 
 const ASSERTIONS_MOUNT = '/umpire-assertions';
-
-/** Each service has a file in this folder. It lies among the copies, because a container may write only there. */
-export const assertionsFolder = ({ copies }: Project): string => join(copies, '.umpire-assertions');
 
 /** The members that lead the assertions of a service to its file. */
 export const assertionMembers = (
@@ -75,7 +74,7 @@ export function projectFile(
   project: Project,
 ): { readonly services: Record<string, ComposeService>; readonly [other: string]: unknown } {
   const { file, nodes } = system;
-  const { name, labels, toolsImage } = project;
+  const { name, labels, toolsImage, toolsPlatform } = project;
   const builds = buildsOf(system, project);
   const services = Object.fromEntries(
     Object.keys(file.services).map((key) => [key, isolated(key, system, project, builds.get(key))]),
@@ -95,6 +94,7 @@ export function projectFile(
       ...members(true),
       container_name: `${name}-${agentOf(key)}`,
       image: toolsImage,
+      platform: toolsPlatform,
       labels,
       cap_add: AGENT_RIGHTS,
       stdin_open: true,

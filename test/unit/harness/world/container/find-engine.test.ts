@@ -119,6 +119,7 @@ withSockets('says what was tried, and why each failed', async () => {
   expect(await findEngine(enginePlaces(none, [dead, missing]))).toBe(
     `no Docker engine answers. Tried ${dead}: nothing listens there; ${missing}: there is no such socket`,
   );
+  expect(await findEngine(enginePlaces(none, [missing]))).toMatch(/^no socket of Docker or Podman/);
   const remote = { DOCKER_CONFIG: configure('remote', 'ssh://me@far.example') };
   expect(await findEngine(enginePlaces(remote, [live]))).toMatch(
     /Tried the context "remote", ssh:\/\/me@far\.example: it is another machine/,

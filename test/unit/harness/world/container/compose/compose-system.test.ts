@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -128,6 +129,27 @@ test('a created container may write only to the copies and volumes of its run', 
     { Type: 'volume', Name: 'a'.repeat(64) },
   ])
     expect(foreign(own)).toBeUndefined();
+});
+
+test('a mount that Docker Desktop reports by its hash is checked by its path', () => {
+  const foreign = (path, sources) => {
+    const Source = `/run/desktop/mnt/host/wsl/docker-desktop-bind-mounts/Ubuntu/${hash('sha256', path)}`;
+    return foreignMount(
+      { Mounts: [{ Type: 'bind', RW: true, Source }] },
+      { name: 'run', copies: '/copies' },
+      sources,
+    );
+  };
+  expect(foreign('/copies/.umpire-assertions', [])).toBeUndefined();
+  expect(foreign('/copies/data', ['/copies/data'])).toBeUndefined();
+  expect(foreign('/data', ['/data'])).toBe('/data');
+  expect(foreign('/data', [])).toContain('docker-desktop-bind-mounts');
+});
+
+test('agents keep the platform of their image, whatever DOCKER_DEFAULT_PLATFORM says', () => {
+  const { services } = runFileOf(systemOf(fileWith('name', 'shop')));
+  expect(services['node-umpire-agent'].platform).toBe('linux/arm64');
+  expect(services.node.platform).toBeUndefined();
 });
 
 test('a subnet that is in use is given up, unless the file names an address in it', () => {

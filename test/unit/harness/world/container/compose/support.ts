@@ -6,6 +6,7 @@ export const PROJECT = {
   name: 'run',
   labels: { run: '1' },
   toolsImage: 'tools',
+  toolsPlatform: 'linux/arm64',
   directory: '/run',
   copies: '/run/copies',
 };
