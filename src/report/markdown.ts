@@ -179,7 +179,7 @@ export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
       .map(([verdict, some]) => `${signs[verdict]} ${formatCount(some.length)} ${verdict}`);
     return `Runs in the world ${world}: ${counts.join(', ')}`;
   });
-  const notes = [job?.notes ?? [], job?.whyNoContainers ?? []].flat();
+  const notes = job?.notes ?? [];
   const passed = selfCheck.filter((item) => item.passed).length;
   const checked =
     selfCheck.length > 0 ? [`Self-check: ${passed} of ${selfCheck.length} passed`] : [];

@@ -63,7 +63,11 @@ export async function runRealPart(work: RealWork, asked?: RealWorldName): Promis
   const { lane } = work;
   const { testbed, progress, signal } = lane.context;
   progress.update('looking for a Docker engine');
-  const say = (text: string): void => {
+  const say = (text: string, isWarning = false): void => {
+    if (isWarning) {
+      progress.line(text);
+      return;
+    }
     progress.update(text);
     progress.detail?.(text);
   };
@@ -79,9 +83,8 @@ export async function runRealPart(work: RealWork, asked?: RealWorldName): Promis
     lane.leftOut.length = 0;
     fallback.setAside.push(...part.setAside, ...part.runs);
   } else {
-    note(fallback, lane, 'Real servers run as processes, because Docker cannot be used here.');
+    note(fallback, lane, `Real servers run as processes instead of containers: ${why}`);
     fallback.whyNoContainers = why;
-    progress.detail?.(`  ${why}`);
   }
   return await runIn(fallback, work);
 }

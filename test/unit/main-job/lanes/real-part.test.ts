@@ -113,7 +113,7 @@ async function run(
 
 test('uses containers if they work, and processes with the reason if there are none', async () => {
   expect(await run([])).toMatchObject({ worlds: ['container'], notes: '' });
-  const notes = 'Real servers run as processes, because Docker cannot be used here.';
+  const notes = 'Real servers run as processes instead of containers: no engine';
   expect(await run([], { why: 'no engine' })).toMatchObject({
     worlds: ['process'],
     notes,

@@ -43,7 +43,7 @@ test('a green main job leaves at most 24 rows, also on a host without Docker and
   const summary = JSON.parse(readFileSync(new URL('green-job.json', import.meta.url), 'utf8'));
   const before = [
     "Testing Umpire's ZooKeeper server 0.2.0; seed ee4b60c0891a5323",
-    'Real servers run as processes, because Docker cannot be used here.',
+    'Real servers run as processes instead of containers: no socket of Docker or Podman was found, and DOCKER_HOST is not set',
     `Real servers lost no power, and their disks did not fail: ${'some reason '.repeat(8)}`,
   ];
   const rows = rowsOf([...before, summaryText(summary, { hidesNotes: true })].join('\n'));
