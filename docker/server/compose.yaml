@@ -5,14 +5,15 @@
 # Clients connect to 127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183, or in the same network to zoo1, zoo2 and zoo3.
 x-server: &server
   image: umpire-zookeeper
-  build:
-    context: ../../dist/server
-    dockerfile: ../../docker/server/Dockerfile
   restart: unless-stopped
 
 services:
   zoo1:
     <<: *server
+    # Only one service builds the image. Builds of one tag side by side can fail with "already exists".
+    build:
+      context: ../../dist/server
+      dockerfile: ../../docker/server/Dockerfile
     hostname: zoo1
     ports: ['127.0.0.1:2181:2181']
     volumes: ['zoo1-data:/data', 'zoo1-log:/datalog']
@@ -24,6 +25,8 @@ services:
         server.3=zoo3:2888:3888;2181
   zoo2:
     <<: *server
+    pull_policy: never
+    depends_on: [zoo1]
     hostname: zoo2
     ports: ['127.0.0.1:2182:2181']
     volumes: ['zoo2-data:/data', 'zoo2-log:/datalog']
@@ -32,6 +35,8 @@ services:
       ZOO_SERVERS: *servers
   zoo3:
     <<: *server
+    pull_policy: never
+    depends_on: [zoo1]
     hostname: zoo3
     ports: ['127.0.0.1:2183:2181']
     volumes: ['zoo3-data:/data', 'zoo3-log:/datalog']

@@ -20,7 +20,7 @@ if (missing !== undefined) console.log(`compose file: skipped: ${missing}`);
 
 interface Service {
   image: string;
-  build: { context: string; dockerfile: string; args?: Record<string, string> };
+  build?: { context: string; dockerfile: string; args?: Record<string, string> };
   ports?: string[];
 }
 
@@ -45,10 +45,9 @@ describe.skipIf(missing !== undefined)(`the compose file${title}`, () => {
       // The ports of this machine may be taken.
       delete service.ports;
       service.image = image;
-      service.build = { context, dockerfile, args: { BASE_IMAGE: base } };
+      service.build &&= { context, dockerfile, args: { BASE_IMAGE: base } };
     }
     writeFileSync(join(folder, 'compose.yaml'), stringify(file, { aliasDuplicateObjects: false }));
-    act('build', 'zoo1');
   });
   afterAll(() => {
     act('down', '--volumes', '--timeout', '5');
@@ -57,7 +56,7 @@ describe.skipIf(missing !== undefined)(`the compose file${title}`, () => {
   });
 
   test('three servers become healthy, without rights, and keep their data', async () => {
-    act('up', '-d', '--no-build');
+    act('up', '-d', '--build');
     const ids = act('ps', '-q').trim().split('\n');
     expect(ids).toHaveLength(3);
     const inspect = (id: string, format: string) => run(['docker'], 'inspect', '-f', format, id);
