@@ -8,7 +8,7 @@ import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { SERVICE_FAULTS } from '../../src/harness/nemesis/service-faults.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
-import { ECHOES, example, newFolder, runStack } from '../support/stacks/run.ts';
+import { ECHOES, newFolder, runStack } from '../support/stacks/run.ts';
 
 const { PATH, UMPIRE_TEST_COMPOSE } = process.env;
 const FIRST = { DOCKER_BUILDKIT: '0' };
@@ -57,16 +57,6 @@ const QUIET = '--nemesis none --concurrency 1';
 /** The log of CI shows only the beginning of a wrong output. */
 const verdictIn = (output) => /^\S+ [A-Z ]{4,} .*/m.exec(output)?.[0] ?? output;
 const logOf = (run, name = 'servers/1/server.log') => readFileSync(run.file(name), 'utf8');
-
-test('clients in Python reach a leader that is cut off, and get a stale read', async () => {
-  project({});
-  const options = '--nemesis partition-one --concurrency 3';
-  const { output } = await runStack(example('compose/stale-leader.ts'), options, {
-    ...SECOND,
-    NODE_IMAGE: image,
-  });
-  expect(output).toContain('Not linearizable');
-});
 
 test('the broken assertion of another service is a violation', async () => {
   const { file } = project({

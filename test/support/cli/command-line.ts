@@ -25,9 +25,11 @@ function runOnce(
   argv: readonly string[],
   environment = {},
   hasAllCores = sized(false, true),
+  wrapper: readonly string[] = [],
 ): Promise<Finished> {
   const command = [...(hasAllCores ? [] : ONE_CORE), ...commandLineArguments, ...argv];
-  const child = spawn(process.execPath, command, {
+  const [program = '', ...words] = [...wrapper, process.execPath, ...command];
+  const child = spawn(program, words, {
     cwd: folder,
     env: { ...process.env, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -43,13 +45,14 @@ function runOnce(
   });
 }
 
-/** Repeats a run whose verdict is `unknown`, which is exit code 2. */
+/** Repeats a run whose verdict is `unknown`, which is exit code 2. `wrapper` is a command that starts `node`. */
 export const runDecided = (
   folder: string,
   argv: readonly string[],
   environment = {},
+  wrapper: readonly string[] = [],
 ): Promise<Finished> =>
   decided(
-    () => runOnce(folder, argv, environment),
+    () => runOnce(folder, argv, environment, undefined, wrapper),
     ({ exitCode }) => exitCode === 2,
   );

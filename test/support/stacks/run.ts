@@ -17,10 +17,15 @@ export function newFolder() {
   return folder;
 }
 
-export async function runStack(file: string, options: string, environment = {}) {
+export async function runStack(
+  file: string,
+  options: string,
+  environment = {},
+  wrapper: readonly string[] = [],
+) {
   const folder = newFolder();
   const argv = ['test', file, '--seed', '1', '--time-limit', '2s', ...options.split(' ')];
-  const finished = await runDecided(folder, argv, environment);
+  const finished = await runDecided(folder, argv, environment, wrapper);
   const run = new RunDirectory(join(folder, 'store/latest'));
   const verified = () => run.readResult().faults.filter((one) => one.verified && one.healVerified);
   return { ...finished, folder, run, verified };
