@@ -7,9 +7,14 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { commandLine, projectRoot } from '../../src/build/installation.ts';
-import { parseCount, parseDuration, parseNames, unknownName } from '../../src/cli/shared/arguments.ts';
-import { parseSeed } from '../../src/cli/shared/seed-argument.ts';
+import {
+  parseCount,
+  parseDuration,
+  parseNames,
+  unknownName,
+} from '../../src/cli/shared/arguments.ts';
 import { resolveNemesis } from '../../src/cli/shared/run-options.ts';
+import { parseSeed } from '../../src/cli/shared/seed-argument.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
 import {
   CONTROL,

@@ -1,6 +1,9 @@
 /** Runs test/namespace inside of network namespaces. */
 import { spawn } from 'node:child_process';
-import { expect } from 'vitest';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
 import { typeScriptArguments } from '../cli/programs.ts';
 
 /** `prefix` is a command that changes the user. `filters` choose files. */
@@ -18,11 +21,15 @@ export async function expectNamespaceTestsToPass(
     ...vitest,
     ...filters,
     // Without it, an ordinary user would have to write into node_modules.
-    ...['--configLoader', 'runner'],
+    ...['--configLoader', 'native'],
   ];
+  // Vitest writes a token into the user's data folder.
+  const data = mkdtempSync(join(tmpdir(), 'umpire-vitest-'));
+  chmodSync(data, 0o777);
+  onTestFinished(() => rmSync(data, { recursive: true }));
   const child = spawn(command, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: cleanEnvironment(),
+    env: { ...cleanEnvironment(), XDG_DATA_HOME: data },
   });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
