@@ -117,6 +117,14 @@ test('a native class of a later Node.js is refused before any program runs', asy
   });
 });
 
+test('a method that native sockets inherit in a later Node.js is refused by its name', async () => {
+  const base = Object.getPrototypeOf(Reflect.get(process, 'binding')('tcp_wrap').TCP.prototype);
+  base.future = () => {};
+  onTestFinished(() => void Reflect.deleteProperty(base, 'future'));
+  const file = written("require('net').connect(80)._handle.future()");
+  await expect(outputOf(file)).rejects.toThrow('the method future of a native socket');
+});
+
 test('programs do not have the globals of the test runner', async () => {
   Object.assign(globalThis, { ofRunner: 1 });
   onTestFinished(() => void Reflect.deleteProperty(globalThis, 'ofRunner'));

@@ -214,6 +214,8 @@ export const fsPromises: object = {
 /** `own` returns the guest's copy of the module. */
 export const fs = (own: () => object): object => ({
   ...takingFlags(real),
+  // Each run patches it anew.
+  readFile: real.readFile,
   opendirSync,
   opendir(path: string, ...rest: unknown[]): void {
     // This checks the path at once.

@@ -5,6 +5,7 @@ import process from 'node:process';
 import { type Guest, guest, perGuest } from './guest.ts';
 import type { Patches } from './patches.ts';
 import { refusal } from './refusals.ts';
+import { comparingTimers } from './timers.ts';
 
 interface Parser {
   readonly incoming?: http.IncomingMessage | null;
@@ -132,6 +133,14 @@ function patchDateHeader(patches: Patches): void {
 export function patchHttp(patches: Patches): void {
   const { globalAgent } = http;
   patches.atEnd(() => Object.assign(http, { globalAgent }));
+  // An agent does not reuse a connection whose idle timeout has passed.
+  const addRequest = patches.method(
+    http.Agent.prototype,
+    'addRequest',
+    function (...args): unknown {
+      return comparingTimers(() => addRequest.apply(this, args));
+    },
+  );
   patches.method(https.Agent.prototype, 'createConnection', refusal('TLS'));
   patchParsers(patches);
   patchDateHeader(patches);

@@ -17,7 +17,8 @@ const FS = `(access appendFile [fl]?chmod [fl]?chown close copyFile exists fdata
   mkdir mkdtemp(Disposable)? open opendir readv? readdir readFile readlink realpath rename rm rmdir statfs symlink unlink writev?
   writeFile)(Sync)? (create|File)?(Read|Write)Stream Utf8Stream Dir Dirent Stats unwatchFile _toUnixTimestamp [FRWX]_OK constants promises`;
 const HTTP = `Agent globalAgent Server createServer get request ClientRequest (Incoming|Outgoing)Message ServerResponse METHODS
-  STATUS_CODES validateHeader(Name|Value) setMaxIdleHTTPParsers maxHeaderSize _connectionListener WebSocket (Close|Message)Event`;
+  STATUS_CODES (validate|isValid)Header(Name|Value) websocket(Mask|Unmask)
+  setMaxIdleHTTPParsers maxHeaderSize _connectionListener WebSocket (Close|Message)Event`;
 
 /** The exports that are passed unless `builtins.ts` replaces them, for each module that has native code for files, the network, time or randomness below it. */
 export const PASSED_EXPORTS: Readonly<Record<string, RegExp>> = {

@@ -118,10 +118,21 @@ function replace<T extends object>(native: NativeHandle, simulated: T): T {
   return simulated;
 }
 
+/** A native method of the base classes would fail on a simulated handle with "Illegal invocation", as if the program had a bug. */
+function refuseInherited(base: object): void {
+  if (base === Object.prototype) return;
+  for (const name of methodsOf(base)) {
+    if (Object.hasOwn(SocketHandle.prototype, name)) continue;
+    Reflect.set(SocketHandle.prototype, name, refusal(`the method ${name} of a native socket`));
+  }
+  refuseInherited(Object.getPrototypeOf(base));
+}
+
 export function patchSockets(patches: Patches): void {
   const { TCP } = binding('tcp_wrap');
   // `resetAndDestroy` checks the class.
   Object.setPrototypeOf(SocketHandle.prototype, TCP.prototype);
+  refuseInherited(Object.getPrototypeOf(TCP.prototype));
   for (const { prototype } of [TCP, binding('pipe_wrap').Pipe]) {
     const base: object = Object.getPrototypeOf(prototype);
     // A socket sets this member before any other use of its handle.

@@ -75,6 +75,7 @@ export const performanceObject = perGuest((owner): object => ({
   nodeTiming: {
     ...zeroed(refusing('performance.nodeTiming', real.performance.nodeTiming, 0)),
     uvMetricsInfo: {},
+    uvMetricsInfoBigInt: {},
   },
   eventLoopUtilization,
   mark: (name: string, { startTime = owner.uptimeMs(), detail = null } = {}) =>

@@ -249,6 +249,11 @@ export class SocketHandle {
     return bytes;
   }
 
+  /** An agent of HTTP asks this before it reuses an idle connection. */
+  hasPendingRead(): boolean {
+    return this.#unread.length > 0 || this.#ending !== undefined;
+  }
+
   readStart(): number {
     this.#isReading = true;
     this.#update();

@@ -57,10 +57,18 @@ class Alarm {
     return !this.#timer._destroyed && this.#timer.hasRef();
   }
 
+  isOverdue(): boolean {
+    return this.#nowMs() - this.startMs >= Math.trunc(this.#timer._idleTimeout);
+  }
+
+  #nowMs(): number {
+    return Math.floor((this.#owner.site.queue.nowUs - this.#owner.startUs) / 1000);
+  }
+
   arm(): void {
     const owner = this.#owner;
     const ms = Math.trunc(this.#timer._idleTimeout);
-    this.startMs = Math.floor((owner.site.queue.nowUs - owner.startUs) / 1000);
+    this.startMs = this.#nowMs();
     this.#entry?.cancel();
     owner.timers.add(this);
     owner.cleanups.add(this.#cancel);
@@ -131,12 +139,30 @@ const setOwn = (object: object, key: string, value: unknown): unknown =>
     configurable: true,
   });
 
+let isComparedWithRealClock = false;
+
+/**
+ * Runs code of Node.js that compares the start of a timer with the real clock of the event loop, which cannot be replaced.
+ * Meanwhile each timer shows a start for which that comparison gives the simulated result.
+ */
+export function comparingTimers<T>(work: () => T): T {
+  const before = isComparedWithRealClock;
+  isComparedWithRealClock = true;
+  try {
+    return work();
+  } finally {
+    isComparedWithRealClock = before;
+  }
+}
+
 export function patchTimers(patches: Patches): void {
   const [ofTimeout, ofImmediate] = sampleTimers().map(Object.getPrototypeOf);
   // Node sets this member to null in the constructor, and to the time whenever the timer starts.
   patches.define(ofTimeout, '_idleStart', {
     get(this: Timeout): number | undefined {
-      return this[ALARM]?.startMs;
+      const alarm = this[ALARM];
+      if (!isComparedWithRealClock || alarm === undefined) return alarm?.startMs;
+      return alarm.isOverdue() ? -Infinity : Infinity;
     },
     set(this: Timeout, value: number | null): void {
       const owner = runningGuest();
