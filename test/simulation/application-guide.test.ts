@@ -13,9 +13,7 @@ import { programEngine } from '../../src/jobs/engine/program-engine.ts';
 import { blocksIn, patched, readPage } from '../support/cli/snippets.ts';
 
 const root = join(import.meta.dirname, '../..');
-const [naive = '', testFile = '', diff = ''] = blocksIn(
-  readPage('docs/zookeeper/application.md'),
-)
+const [naive = '', testFile = '', diff = ''] = blocksIn(readPage('docs/zookeeper/application.md'))
   .filter(({ language }) => language === 'js' || language === 'diff')
   .map(({ code }) => code);
 const aliases = new Map<string, object>(
