@@ -120,7 +120,8 @@ class Load {
     const frames = Array.from({ length: count }, () => requests[name](++this.#xid));
     const expected = this.#ensemble.answers + count;
     // Otherwise a small change of the program decides whether garbage is collected while counting.
-    if (isCounted) globalThis.gc?.({ type: 'major', execution: 'sync' });
+    // A forced major collection would discard the optimized code.
+    if (isCounted) globalThis.gc?.({ type: 'minor', execution: 'sync' });
     if (isCounted) setCounting('on');
     const begun = mark();
     this.#send(frames);
