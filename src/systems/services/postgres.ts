@@ -77,7 +77,7 @@ const FIND = `set -e
 usual=
 for folder in ${USUAL_FOLDERS}; do usual=$folder:$usual; done
 folders=$PATH:$usual
-until folder=\${folders%%:*} && [ -x "$folder/postgres" ] && [ -x "$folder/initdb" ] && [ -x "$folder/pg_ctl" ]; do
+until folder=\${folders%%:*} && [ -x "$folder/postgres" ] && [ -x "$folder/initdb" ]; do
   folders=\${folders#*:}
   [ -z "$folders" ] || continue
   echo 'error: the PostgreSQL server is not installed. Give postgres() an image, or ${installAdvice('PostgreSQL')}' >&2

@@ -151,8 +151,10 @@ const sections: Readonly<Record<string, () => Goal[] | Promise<Goal[]>>> = {
   million,
 };
 
+/** `peer` needs a build and a program that is not in this repository, so it runs only on request. */
+const usual = Object.keys(sections).filter((name) => name !== 'peer');
 const goals: Goal[] = [];
-for (const name of positionals.length === 0 ? Object.keys(sections) : positionals) {
+for (const name of positionals.length === 0 ? usual : positionals) {
   const section = sections[name];
   if (section === undefined) {
     process.stderr.write(`no section ${name}; there are ${Object.keys(sections).join(', ')}\n`);
