@@ -7,16 +7,10 @@ const UNSETTLED_AWAIT = 13;
 let isChosen = false;
 
 export function guardExitCode(): void {
-  let advice = '';
-  process.on('uncaughtExceptionMonitor', (error) => {
-    if (error instanceof RangeError && error.message.includes('WebAssembly'))
-      advice =
-        ' Node.js needs 10 GB of address space for each WebAssembly module: lift `ulimit -v`.';
-  });
   process.on('exit', (code) => {
     if (isChosen || (code > HARNESS_ERROR && code !== UNSETTLED_AWAIT)) return;
     process.stderr.write(
-      `umpire: ended without a verdict, by an uncaught error or by process.exit() in a test file.${advice}\n`,
+      'umpire: ended without a verdict, by an uncaught error or by process.exit() in a test file.\n',
     );
     process.exitCode = HARNESS_ERROR;
   });

@@ -21,7 +21,7 @@ test.each([
   });
 });
 
-test('a limit of the address space gives no violation', () => {
+test('a correct system passes with a limit of the address space', () => {
   const words = ['test', LISTS, '--workload', 'bootstrap', '--nodes', '1', '--time-limit', '1s'];
   const command = [process.execPath, ...commandLineArguments, ...words];
   const { status, stderr } = spawnSync(
@@ -32,5 +32,5 @@ test('a limit of the address space gives no violation', () => {
       encoding: 'utf8',
     },
   );
-  expect(status, stderr).toBe(5);
+  expect(status, stderr).toBe(0);
 });
