@@ -103,11 +103,15 @@ export function withCrashedRemovals(
   return { verdict: 'linearizable', order };
 }
 
-/** A witness with a lost value needs all crashed removals, or its explanation could blame their small number. */
+/**
+ * A witness with a lost value needs all crashed removals, or its explanation could blame their small number. Any other witness gets
+ * enough for its values, so that its explanation keeps the responses which show that no crashed removal took them.
+ */
 function withAllTakers(history: History, container: Container, found: FastResult): FastResult {
   const { crashedRemovals } = container;
   if (found.verdict !== 'non-linearizable') return found;
   const { rows, why } = found.witness;
-  if (!rows.includes(crashedRemovals[0] as number)) return found;
-  return violation(history, [...rows, ...crashedRemovals], why);
+  const hasLost = rows.includes(crashedRemovals[0] as number);
+  const takers = hasLost ? crashedRemovals : crashedRemovals.slice(0, rows.length);
+  return violation(history, [...rows, ...takers], why);
 }

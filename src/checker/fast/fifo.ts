@@ -171,7 +171,9 @@ class Fifo {
     const { intervals, crashedRemovals } = this.#container;
     const isLost = ({ isLost, remove }: Interval): boolean => isLost || remove === undefined;
     const last = Math.max(...values.filter(isLost).map(({ insertTo }) => insertTo));
-    if (last < 0 || crashedRemovals.length === 0) return rowsOf(values);
+    // With these, an explanation has to keep the responses which show that no crashed dequeue took the values.
+    if (last < 0) return [...rowsOf(values), ...crashedRemovals.slice(0, values.length)];
+    if (crashedRemovals.length === 0) return rowsOf(values);
     const earlier = intervals.filter((one) => one.isLost && one.insertTo <= last);
     return rowsOf([...earlier, ...values]);
   }

@@ -148,7 +148,7 @@ export class HistoryBuilder {
         throw new HistoryFormatError(
           line,
           'process',
-          `process ${process} ended as info and must not come back`,
+          `process ${process} ended as info and must not come back. Give the client a new process number`,
         );
       }
       if (open !== undefined && this.#options.lostCalls !== 'crash') {
@@ -156,7 +156,7 @@ export class HistoryBuilder {
         throw new HistoryFormatError(
           line,
           'process',
-          `process ${process} is busy since line ${since}`,
+          `process ${process} is busy since line ${since}. Record a call without a response as an info event`,
         );
       }
       const key = this.#idOfKey(event.key, line);

@@ -5,6 +5,7 @@ import { type HistoryEvent, historyOf } from '../../../../src/checker/history/bu
 import type { History } from '../../../../src/checker/history/columns.ts';
 import { check } from '../../../../src/checker/linearizability/decide.ts';
 import { describeVerdict } from '../../../../src/checker/linearizability/describe-verdict.ts';
+import { queueModel, stackModel } from '../../../../src/checker/models/containers.ts';
 import { counterModel } from '../../../../src/checker/models/counter.ts';
 import { casRegisterModel } from '../../../../src/checker/models/register.ts';
 import { scripted } from './script.ts';
@@ -59,4 +60,16 @@ test('an explanation does not blame a read that several unanswered operations ma
     'after perhaps add 1, perhaps add 10 (info), read → 11: read → 101 has to be next',
   );
   expect(text).not.toContain('read → 11 has to be next');
+});
+
+test.each([
+  [queueModel(), 'enqueue', 'dequeue', 2, 1],
+  [stackModel(), 'push', 'pop', 1, 2],
+])('an explanation shows that no unanswered removal took the overtaken value: %#', (...row) => {
+  const [model, insert, remove, first, second] = row;
+  const history = scripted(`1> ${remove}; 1?; 0> ${insert} 1; 0< 1; 0> ${insert} 2; 0< 2
+    0> ${remove}; 0< ${first}; 0> ${remove}; 0< ${second}`);
+  expect(describeVerdict(check(history, model), history, model)).toMatch(
+    new RegExp(`├ ${remove} → ${first} ┤[^]*├ ${remove} → ${second} ┤`),
+  );
 });
