@@ -74,7 +74,7 @@ function nodeVersion(): Finding {
     isFound: isNodeRecent(),
     isNeeded: true,
     what: `${process.version}, ${availableParallelism()} cores`,
-    purpose: 'runs everything',
+    purpose: 'all commands',
     remedy: `install Node.js ${NODE_NEEDED} or newer`,
   };
 }
@@ -83,7 +83,7 @@ function writableStore(directory: string): Finding {
   const base = {
     name: 'store',
     isNeeded: true,
-    purpose: 'run directories: plan, history, events, report',
+    purpose: 'saving the plan, history, events and report of each run',
     remedy: 'choose another directory with --out',
   };
   try {
@@ -99,7 +99,7 @@ async function loopbackPorts(): Promise<Finding> {
   const base = {
     name: 'ports',
     isNeeded: false,
-    purpose: 'process world: servers and proxies listen on loopback',
+    purpose: 'process world: servers and proxies listen on the loopback address',
     remedy: 'allow this user to listen on 127.0.0.1',
   };
   const servers = Array.from({ length: 8 }, () => createServer());
@@ -132,7 +132,7 @@ function faketime(): Finding {
     isFound: faketimeLibrary !== undefined,
     isNeeded: false,
     what: faketimeLibrary ?? 'not found',
-    purpose: "clock faults of other programs; Umpire's own servers need only Node",
+    purpose: "clock faults in your programs (Umpire's own servers do not need it)",
     remedy: installAdvice('libfaketime'),
   };
 }
@@ -144,7 +144,8 @@ function disks(): Finding {
     isFound: obstacle === undefined,
     isNeeded: false,
     what: obstacle?.why ?? 'this user can open /dev/fuse',
-    purpose: 'power loss and other disk faults of real nodes; without root only in namespaces',
+    purpose:
+      'power loss and other disk faults on real nodes (without root, only in the namespace world)',
     ...(obstacle === undefined ? {} : { remedy: obstacle.remedy }),
   };
 }
@@ -155,7 +156,7 @@ function steppedServers(): Finding {
     name: 'simulated servers',
     isFound: why === undefined,
     isNeeded: false,
-    what: why ?? 'the scheduler is compiled, and gets its namespaces',
+    what: why ?? 'the scheduler is compiled and can create its namespaces',
     purpose: 'simulation: postgres(), redis(), and programs other than Node.js',
   };
 }
@@ -166,8 +167,8 @@ function namespaces(): Finding {
     name: 'namespaces',
     isFound: obstacle === undefined,
     isNeeded: false,
-    what: obstacle?.why ?? 'this user can make network namespaces',
-    purpose: 'namespace world: each node is a process with an address of its own',
+    what: obstacle?.why ?? 'this user can create network namespaces',
+    purpose: 'namespace world: each node is a process with its own IP address',
     ...(obstacle === undefined ? {} : { remedy: obstacle.remedy }),
   };
 }
@@ -187,7 +188,7 @@ function links(): Finding[] {
       name,
       isFound: why === undefined,
       isNeeded: false,
-      what: why ?? `works, by ${means}`,
+      what: why ?? `works, using ${means}`,
       purpose: `namespace world: --nemesis ${name}`,
     };
   });
@@ -204,7 +205,7 @@ async function containers(): Promise<Finding[]> {
     purpose: 'container world: servers in containers',
     remedy:
       whyNotOnPlatform('container')?.remedy ??
-      'install docker.io and start dockerd, or name its socket in DOCKER_HOST',
+      'install docker.io and start dockerd, or set DOCKER_HOST to its socket',
   };
   if (typeof engine === 'string') return [found];
   try {
@@ -213,7 +214,7 @@ async function containers(): Promise<Finding[]> {
     return [found, ...containerFindings(images.base, host)];
   } catch (error) {
     const what = messageOf(error);
-    const purpose = 'container world: servers, and the tools of faults beside them';
+    const purpose = 'container world: servers, and the tools that inject faults into them';
     return [found, { name: 'containers', isFound: false, isNeeded: false, what, purpose }];
   }
 }
@@ -230,10 +231,10 @@ function containerFindings(base: string, host: DockerHost): Finding[] {
   return [
     { ...finding('images', undefined, 'servers and their agents'), what: `made from ${base}` },
     finding('packet filter', gapIn(support, 'cut'), 'partitions'),
-    finding('docker pause', gapIn(support, 'pause'), 'servers that are paused'),
-    finding('tc netem', gapIn(support, 'delay'), 'links that are slow'),
-    finding('random drops', gapIn(support, 'lose-packets'), 'links that lose packets'),
-    finding('tcpdump', captureMissing, 'the tap on the wires between servers'),
+    finding('docker pause', gapIn(support, 'pause'), 'pausing servers'),
+    finding('tc netem', gapIn(support, 'delay'), 'network latency'),
+    finding('random drops', gapIn(support, 'lose-packets'), 'packet loss'),
+    finding('tcpdump', captureMissing, 'capturing the traffic between servers'),
   ];
 }
 
@@ -244,8 +245,8 @@ function iptables(): Finding {
     isFound: rules !== undefined,
     isNeeded: false,
     what: rules === undefined ? 'not usable by this user' : 'rules can be read',
-    purpose: 'goes into a base image that is packed from this host',
-    remedy: `${installAdvice('iptables')}, and the right to use it`,
+    purpose: 'container world: partitions, if the base image is built from this host',
+    remedy: `${installAdvice('iptables')}, and get permission to use it`,
   };
 }
 
@@ -262,7 +263,7 @@ function java(): Finding {
     isFound: version !== undefined && jar !== undefined,
     isNeeded: false,
     what: `java: ${firstLine(version)}; jar: ${jar ?? 'not found'}`,
-    purpose: 'the control of conformance tests, and peer of mixed ensembles',
+    purpose: 'the reference server in conformance tests, and a peer in mixed ensembles',
     remedy: apacheInstallAdvice(),
   };
 }
@@ -276,7 +277,7 @@ function chromium(): Finding {
     isFound: version !== undefined,
     isNeeded: false,
     what: firstLine(version),
-    purpose: 'tests of the report page; any browser opens a report',
+    purpose: "Umpire's own browser tests (you can open a report in any browser)",
     remedy: installAdvice('Chromium'),
   };
 }

@@ -351,7 +351,7 @@ function startError(launched: Launched): EnvironmentError {
     /^umpire-server: (.*)\n {2}why: (.*)\n {2}do: {2}(.*)\n$/m.exec(logOf(launched)) ?? [];
   return new EnvironmentError({
     code: 'server-ended',
-    what: `Server ${server.config.sid} did not start: ${what ?? 'it ended'}.`,
+    what: `Server ${server.config.sid} did not start: ${what ?? 'it exited'}.`,
     ...(why === undefined ? {} : { why }),
     next: next ?? `Read ${server.logFile}.`,
   });
@@ -380,7 +380,7 @@ export async function stopServers(servers: readonly LocalProcess[]): Promise<num
         throw new EnvironmentError({
           code: 'server-does-not-stop',
           what: `Server ${server.sid} still runs after ${STOP_TIMEOUT_MS / 1000} s.`,
-          next: `Read ${server.logFile}, or end the process: kill -9 ${pid}`,
+          next: `Read ${server.logFile}, or kill the process: kill -9 ${pid}`,
         });
       }
       await sleep(POLL_MS);

@@ -83,7 +83,7 @@ function listen(server: Server, port: number): Promise<void> {
           code: isTaken ? 'port-in-use' : 'port-unusable',
           what: `Port ${port} on ${LOOPBACK} ${isTaken ? 'is in use' : 'cannot be used'}.`,
           ...(isTaken ? {} : { why: error.message }),
-          next: 'Choose another one with --port; 0 takes any that is free.',
+          next: 'Choose another one with --port; 0 picks any free port.',
         }),
       );
     });
@@ -99,7 +99,7 @@ function answer(
 ): void {
   const refusal = whyFromWebPage(request);
   if (refusal !== undefined) {
-    sendMessage(response, 403, `This store is shown to this host only: ${refusal}.`);
+    sendMessage(response, 403, `This store is served only to this host: ${refusal}.`);
     return;
   }
   if (request.method !== 'GET' && request.method !== 'HEAD') {

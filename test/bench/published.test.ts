@@ -25,7 +25,7 @@ test.each(['redis-resubscribe', 'mqtt-resubscribe'])(
       (text) => /seed 1 +unknown/.test(text),
     );
     expect(output.match(/^\S+ +fixed .*/m)?.[0] ?? output).toMatch(/seed 1 +pass /);
-    expect(output).toMatch(/buggy +seed 1 +violation .* stopped answering/);
+    expect(output).toMatch(/buggy +seed 1 +violation .* stopped responding/);
     expect(output).toContain('development: 1 of 1 runs of fixed versions passed');
   },
 );

@@ -247,7 +247,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     const reasons = await page.locator('#reasons li').allTextContents();
     expect(reasons).toHaveLength(3);
     expect(reasons[2]).toContain('reads see the last write');
-    expect(reasons[0]).toMatch(/ met partition-halves of server 1 /);
+    expect(reasons[0]).toMatch(/ partition-halves of server 1 .* affected servers /);
     expect(await page.locator('section:visible').count()).toBe(1);
     await page.click('text=All findings');
     expect(await page.locator('#why .message').textContent()).toBe(message);
@@ -267,7 +267,9 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     const result = { ...input.result, checks, faults };
     const page = await open({ ...input, result, output, events: new Map() }, 400);
     expect(await page.textContent('h1')).toBe('Stale read: 2 of 90 acknowledged writes are lost');
-    expect(await page.textContent('#reasons li')).toMatch(/ (met|overlapped) partition-halves/);
+    expect(await page.textContent('#reasons li')).toMatch(
+      / (affected by|overlapped) partition-halves/,
+    );
     const lineAtMoment = () => page.locator('#logs p:has(b):has(~ hr)').last().textContent();
     expect(await lineAtMoment()).toBe(`7.000 s server 1 ${markup}`);
     // The anomaly itself is at 1 s, and the partition begins after 7 s.
@@ -313,7 +315,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
   it('does not blame a fault that was over', async () => {
     const page = await open(failing({ time: 15 * S }), 1200);
     const [faults] = await page.locator('#reasons li').allTextContents();
-    expect(faults).toMatch(/^No fault met .*15\.000 s/);
+    expect(faults).toMatch(/^No fault affected .*15\.000 s/);
     expect(faults).not.toContain('partition-halves');
     expect(await page.locator('.side').count()).toBe(0);
     await page.close();

@@ -106,7 +106,7 @@ volumes: { kept: { name: umpire-test-${randomUUID()} } }`,
   const options = '--nemesis kill,pause,reset,lose-reply --time-limit 6s';
   const { output, run } = await runStack(join(folder, 'umpire.ts'), options, FIRST);
   expect(verdictIn(output)).toMatch(/NOT EXERCISED.*checks no data yet/);
-  expect(logOf(run)).toMatch(/^umpire-\w+ \$five\n.*its policy starts it again/);
+  expect(logOf(run)).toMatch(/^umpire-\w+ \$five\n.*its restart policy restarts it/);
   for (const list of ['ps -a', 'network ls', 'volume ls', 'images'])
     expect(docker(...list.split(' '))).not.toContain(logOf(run).split(' ')[0]);
 });
@@ -174,7 +174,7 @@ networks: { default: { ipam: { config: [{ subnet: ${subnet} }] } } }`,
 
 test.each([
   ['ends', 'no', 'the service db failed: it ended with exit code 1'],
-  ['keeps ending', 'always', ', and its policy starts it again'],
+  ['keeps ending', 'always', ', and its restart policy restarts it'],
 ])('a database that %s is named, and its node is not blamed', async (_, restart, text) => {
   const { file } = project({
     'umpire.mjs': TEST_FILE,
@@ -230,8 +230,8 @@ test('a service that a node dials gets the faults of `uses`, and one that none d
   const drawn = file.replace('umpire.mjs', 'umpire.ts');
   writeFileSync(drawn, readFileSync(file, 'utf8').replace(', script', ''));
   const { output } = await runStack(drawn, '--concurrency 2 --without process,connection', SECOND);
-  expect(output).toMatch(/met traffic: .*db-kill/);
-  expect(output).toMatch(/idle-\S+ (is|are) left out: no node used idle/);
+  expect(output).toMatch(/faults tested: .*db-kill/);
+  expect(output).toMatch(/idle-\S+ (was|were) not tested: no node used idle/);
 });
 
 test('multicast between nodes counts as traffic, and so do datagrams to a service', async () => {
@@ -255,7 +255,7 @@ test('multicast between nodes counts as traffic, and so do datagrams to a servic
   n2: { ${common}, command: node /app/node.cjs metrics, expose: [8000] }`,
   });
   const { output } = await runStack(file, '--concurrency 2', SECOND);
-  expect(output).toContain('met traffic: 1 metrics-pause, 1 partition-one');
+  expect(output).toContain('faults tested: 1 metrics-pause, 1 partition-one');
 });
 
 test("the volumes of the user's container are refused", async () => {

@@ -115,9 +115,9 @@ test.each<[string, Quirks, RegExp, string?]>([
   ['lets no user write', { mayWrite: () => false }, /501:20: cp: Permission denied.*0:0: cp/],
   ['isolates containers', { links: 'never open' }, /cannot reach each other/, '1200'],
   ['publishes no port', { publishesNothing: true }, /published port/, '1200'],
-  ['never answers', { hangs: /ping/ }, /did not answer GET ._ping/, '50'],
-  ['hangs in a start', { hangs: /start/ }, /did not answer POST .*start/, '600'],
-  ['hangs in an answer', { stopsHalfway: /version/ }, /did not answer GET .version/, '600'],
+  ['never answers', { hangs: /ping/ }, /did not respond to GET ._ping/, '50'],
+  ['hangs in a start', { hangs: /start/ }, /did not respond to POST .*start/, '600'],
+  ['hangs in an answer', { stopsHalfway: /version/ }, /did not respond to GET .version/, '600'],
   [
     'hangs in a pull',
     { lacksImages: true, stopsHalfway: /images.create/ },

@@ -111,7 +111,7 @@ describe('command line in processes of its own', () => {
     const { exitCode, lines } = await finished;
     expect(exitCode).toBe(130);
     const result = JSON.parse(lines.at(-1) as string) as { paths: { report: string } };
-    expect(readFileSync(result.paths.report, 'utf8')).toContain('interrupted before its end');
+    expect(readFileSync(result.paths.report, 'utf8')).toContain('interrupted before it finished');
     await until(() => processState(...servers) === 'dead');
   });
 });

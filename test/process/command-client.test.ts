@@ -41,7 +41,7 @@ test('an answer keeps large numbers, and other lines are output', async () => {
 test.each([
   [`echo '{"type":"fail","error":"full"}'`, { code: 'full', isDefinite: true, isAnswered: true }],
   [`echo '{"type":"info","error":"lost"}'`, { code: 'lost', isDefinite: false }],
-  ['echo oops >&2; exit 3', { code: 'the client ended (code 3): oops', isDefinite: false }],
+  ['echo oops >&2; exit 3', { code: 'the client exited (code 3): oops', isDefinite: false }],
 ])('%s ends the operation', async (script, error) => {
   const { client } = await answering(script);
   expect(await client.invoke({ f: 'read' }).catch(errorOf)).toEqual(error);

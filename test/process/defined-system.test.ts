@@ -219,7 +219,7 @@ describe('a mistake is a harness error that names it:', () => {
       registerOn({
         program: () => ({ command: ['sh', '-c', 'echo starting; echo bad flag >&2; exit 3'] }),
       }),
-      /server \d ended while the nodes started: exit code 3[\s\S]*bad flag/,
+      /server \d exited during startup: exit code 3[\s\S]*bad flag/,
     ],
     'a port on which no server listens': [
       registerOn({
@@ -279,7 +279,7 @@ describe('a mistake is a harness error that names it:', () => {
           write: () => Promise.reject(new Error('E2')),
         },
       ),
-      /^server \d ended by itself with code 7 at .*out of memory/,
+      /^server \d exited by itself with code 7 at .*out of memory/,
       impatient,
     ],
     'a promise that is never settled': [
@@ -297,7 +297,7 @@ describe('a mistake is a harness error that names it:', () => {
     ],
     'an answer that JSON does not show': [
       registerOn({}, { read: async () => new Date('never') }),
-      /each answer of read is Invalid Date/,
+      /every result of read is Invalid Date/,
     ],
     'operations that the model does not know': [
       defineWorkload(defineSystem(kv), {

@@ -53,7 +53,7 @@ describe.skipIf(cannotMount)('a real store', () => {
     ['lazy', 'violation', lossDuring('kill'), /lost/],
     ['lazy', 'violation', lossDuring('pause'), /lost/],
     ['lazy', 'violation', lossDuring('disk-full'), /lost/],
-    ['deaf', 'violation', [step('disk-full')], /started it before the final reads/],
+    ['deaf', 'violation', [step('disk-full')], /restarted it before the final reads/],
     ['outside,pid', 'not-exercised', [loss, loss], /written nothing below data/],
     ['outside', 'not-exercised', [step('damage-flip')], /no data below data/],
     ['lazy', 'not-exercised', [flushError, step('slow-disk')], /did not flush.*did not flush/],

@@ -93,7 +93,7 @@ describe('a test of a node', () => {
 
   test.each([
     ['writes no JSON', echo, "console.log('Hello')", /n\d wrote a line .* is not JSON: Hello/],
-    ['dies at once', echo, "throw new Error('no config')", /n\d ended before .*no config/],
+    ['dies at once', echo, "throw new Error('no config')", /n\d exited before .*no config/],
     ['writes no JSON later', "console.log('debug')", '', /n\d wrote a line .* is not JSON: debug/],
     [
       'writes to a node that does not exist',
@@ -114,7 +114,7 @@ describe('a test of a node', () => {
       "console.error('thinking'); setInterval(() => {}, 1000); return;",
     );
     const result = await testOf(mute);
-    expect(result.sentence).toMatch(/n\d did not answer init within 10 s; last words: thinking/);
+    expect(result.sentence).toMatch(/n\d did not reply to init within 10 s; last words: thinking/);
     expect(result.verdict).toBe('harness-error');
   });
 });

@@ -36,7 +36,7 @@ test.each([
 test('a budget that is too small names what it left out', async () => {
   const job = await runMainJob('--from-model --world simulation --budget 1ms');
   expect(job.output).toContain(
-    'left out. simulation: model plans (4 of 4), behaviours in lockstep (126 of 126), tolerance',
+    'by part: simulation: model plans (4 of 4), behaviours in lockstep (126 of 126), tolerance',
   );
   expect(job.exitCode).toBe(3);
 });
@@ -51,9 +51,7 @@ test('--fail-fast ends the job in its first turns, and the printed seed replays 
 
 test('a budget that is too small begins with the random plans, and the short job names the full one', async () => {
   const job = await runMainJob('--job --world simulation --budget 1ms');
-  expect(job.output).toMatch(
-    /left out\. simulation: random plans \((\d+) of \1\), .* self-check\./,
-  );
+  expect(job.output).toMatch(/by part: simulation: random plans \((\d+) of \1\), .* self-check\./);
   expect(job.result.name).toBe('short main job');
   expect(job.result.job.fullAdds).toContain('--full adds');
   expect(job.exitCode).toBe(3);
@@ -141,7 +139,9 @@ test('a majority that does not serve during a cut breaks the rule of progress', 
 test('no run that passed answers for a job whose violation is in a pattern', async () => {
   const job = await runMainJob(`${ROUNDED_UP} --nemesis crash`);
   expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
-  expect(job.result.failures[0].circumstance).toMatch(/ met pattern/);
+  expect(job.result.failures[0].circumstance).toMatch(
+    /(overlapped|affected by) pattern|pattern.* affected /,
+  );
   const faults = job.result.failures[0].circumstance.match(/\(.*?\)/g);
   expect(faults).toEqual([...new Set(faults)]);
   const expectAnswer = async (text, exitCode) => {

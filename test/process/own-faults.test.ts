@@ -67,7 +67,7 @@ test('a script restarts a node as another variant, slows its links and cuts off 
   expect(result.verdict, result.sentence).toBe('pass');
   expect(result.faults.map(({ kind }) => kind)).toEqual(['upgrade', 'slow-links', 'cut-clients']);
   expect(result.reasons).toContain(
-    'slow-links is left out: there was no traffic between the nodes',
+    'slow-links was not tested: there was no traffic between the nodes',
   );
   const { applied = 0, healRequested = 0 } = result.faults[2] ?? {};
   const answers = stored('history.ndjson')

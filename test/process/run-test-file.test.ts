@@ -42,7 +42,7 @@ test('a loss in namespaces rejects, and keeps the logs and the files of another 
     environment: { LOSES: '1', NODE_USER: '4321' },
   });
   expect(message).toContain(`VIOLATION  ${sentence}\n  · on node 1, element`);
-  expect(message).toMatch(/(met|overlapped) kill-all/);
+  expect(message).toMatch(/(affected by|overlapped) kill-all/);
   expect(message).toContain(`\nreport  ${report}\nseed    1\nreplay  npm run replay -- 1@`);
   expect(sentence).toMatch(
     /^Acknowledged write lost: [\d,]+ of [\d,]+ acknowledged writes are lost$/,

@@ -58,7 +58,7 @@ test.each([
 ])('umpire %s is refused before it starts or stores anything', async (line) => {
   const out = line.replace(/\W/g, '_');
   const { exitCode, output } = await umpire(`${line} --out ${out}`);
-  expect(output).toMatch(/^.*The world \w+ does not work on Windows/);
+  expect(output).toMatch(/^.*The \w+ world does not work on Windows/);
   expect(output).toMatch(ADVICE);
   expect(exitCode).toBe(5);
   expect(existsSync(join(folder, out))).toBe(false);

@@ -128,14 +128,14 @@ describe('runAll', () => {
   test('ends a run at its time limit', async () => {
     const [late] = await all([await planFor('endless-checker')], { limitMs: 500 });
     expect(late.result.verdict).toBe('harness-error');
-    expect(late.result.sentence).toContain('did not end within 1 second.');
+    expect(late.result.sentence).toContain('did not finish within 1 second.');
   });
 
   test('reports a run that kills its worker, and goes on with a new worker', async () => {
     const plans = [await planFor('fatal-checker'), await planFor('own-counter')];
     const [lost, next] = (await all(plans, { workers: 1 })).map(({ result }) => result);
     expect(lost).toMatchObject({ verdict: 'harness-error', workload: 'fatal-checker' });
-    expect(lost.sentence).toContain('a worker ended with 7');
+    expect(lost.sentence).toContain('a worker exited with code 7');
     expect(next.verdict).toBe('pass');
   });
 });

@@ -86,6 +86,6 @@ test('a test that cannot be simulated says why it is shrunk on real nodes', asyn
 
 test('a simulation that ends in a harness error says so', async () => {
   expect(await linesOfSimulating('fatal-checker')).toEqual([
-    expect.stringMatching(/^the simulation was given up: .*a worker ended with 7/),
+    expect.stringMatching(/^the simulation was given up: .*a worker exited with code 7/),
   ]);
 });

@@ -50,7 +50,7 @@ test('--fail-fast ends the job at its first failure, with the exit code of that 
   const { failures, runs, verdict } = read();
   expect([exitCode, verdict, runs.length < 40]).toEqual([1, 'violation', true]);
   expect(failures[0].run).toBeDefined();
-  expect(failures[0].circumstance).toMatch(/^no fault (met|was injected)/);
+  expect(failures[0].circumstance).toMatch(/^no fault (affected|overlapped|was injected)/);
   expect(existsSync(join(directory, 'shrunk'))).toBe(false);
 });
 

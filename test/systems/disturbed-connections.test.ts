@@ -6,7 +6,7 @@ import { commandLineArguments } from '../support/cli/programs.ts';
 import { ECHOES, newFolder, runStack } from '../support/stacks/run.ts';
 
 const WRONG = 'a reply is wrong';
-const STUCK = 'node 1 stopped answering';
+const STUCK = 'node 1 stopped responding';
 
 test.each([
   ['keeps-bytes', 'process', WRONG],
@@ -58,7 +58,7 @@ test('a partition between real nodes that never talk does not count', async () =
 test('--without leaves faults out of the default run', async () => {
   const options = '--workload none --world simulation --without kill,kill-all,db-kill';
   const { output, verified } = await runStack(ECHOES, options);
-  expect(output).toContain('a quick look, with no time for');
+  expect(output).toContain('this short run had no time for');
   const kinds = verified().map(({ kind }) => kind);
   expect(kinds).toContain('db-reset');
   expect(kinds.filter((kind) => kind.includes('kill'))).toEqual([]);
@@ -78,5 +78,5 @@ test('a harness that stands still for longer than the limit of progress blames n
     setTimeout(() => child.kill('SIGCONT'), 3000);
   });
   const [code] = await once(child, 'close');
-  expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('stood still') });
+  expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('was stalled') });
 });

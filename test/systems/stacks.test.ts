@@ -114,7 +114,7 @@ test.each([
 
 test.each([
   ['direct --world process --nemesis db-cut', 3, 'no node used db through the address'],
-  ['needs-service --world process', 0, 'node 1 ended at its start during db-kill'],
+  ['needs-service --world process', 0, 'node 1 exited at startup during db-kill'],
   ['bootstrap --nemesis none', 0, '✓ PASS'],
   ['wrong-schema --nemesis none', 5, 'its `schema` failed at line 1 with ERROR 42601'],
   ['wrong-schema --world simulation', 5, 'its `schema` failed at line 1 with ERROR 42601'],

@@ -71,7 +71,7 @@ export class ClientProcess implements CommandClient {
         line: (text) => this.#read(text.replace(/\r$/, '')),
         log: (text) => this.#print(text),
         ended: (how) =>
-          this.#fail(new Error(`the client ended (${how}): ${lastWordOf(this.#lastLines)}`)),
+          this.#fail(new Error(`the client exited (${how}): ${lastWordOf(this.#lastLines)}`)),
         failed: (text) => this.#fail(new Error(text)),
       },
     );

@@ -585,7 +585,7 @@ function acceptsConnections(
       isForwarded ? setTimeout(end, FORWARDING_MS, accepted) : end(accepted),
     );
     socket.on('end', () => failed(new Error(`${host}:${port} closed the connection`)));
-    socket.on('timeout', () => end(() => failed(new Error(`no answer from ${host}:${port}`))));
+    socket.on('timeout', () => end(() => failed(new Error(`no response from ${host}:${port}`))));
     socket.on('error', (error) => end(() => failed(error)));
   });
 }

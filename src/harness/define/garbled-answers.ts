@@ -26,7 +26,7 @@ export function judgeWithGarbled(
   const findings = new Findings();
   findings.looked = all.length;
   for (const { f, value, index, time } of garbled) {
-    const message = `${f} answered ${jsonText(value)}, which is not a value that the check can accept`;
+    const message = `${f} returned ${jsonText(value)}, which is not a value that the check can accept`;
     findings.add({ kind: 'garbled-answer', message, entries: [index], time });
   }
   return [{ ...findings.result(name, 'operations', ''), property: 'Garbled answer' }];

@@ -20,7 +20,7 @@ export function sparingNodes(
   if (possible.length === 0) {
     throw new HarnessError(
       'fault-not-injectable',
-      `The fault ${first.name} needs ${minNodesOf(first)} nodes that take faults, and ${system.name} has ${exposed.length}.`,
+      `The fault ${first.name} needs ${minNodesOf(first)} nodes that faults may target, and ${system.name} has ${exposed.length}.`,
       'Raise --nodes, or choose other faults with --nemesis.',
     );
   }

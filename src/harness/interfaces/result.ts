@@ -50,7 +50,10 @@ export interface FaultRecord {
 /** Undefined if the fault counts as tested: it was verified, met the program, and held while clients had operations. */
 export function whyNotCounted(fault: FaultRecord): string | undefined {
   if (fault.verified === undefined) return fault.evidence;
-  return fault.whyUnmet ?? (fault.overlappedOperations > 0 ? undefined : 'it met no operation');
+  return (
+    fault.whyUnmet ??
+    (fault.overlappedOperations > 0 ? undefined : 'it did not overlap any operation')
+  );
 }
 
 export const hasCounted = (fault: FaultRecord): boolean => whyNotCounted(fault) === undefined;

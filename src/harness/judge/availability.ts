@@ -39,11 +39,10 @@ function summaryOfPass(recording: Recording, word: NodeWord): string {
     effects.includes('disk'),
   );
   return mayStop
-    ? [
-        ...excusedEnds(recording, word),
-        `no ${word} ended without a kill or a fault of its disk`,
-      ].join('; ')
-    : `no ${word} ended without being killed`;
+    ? [...excusedEnds(recording, word), `no ${word} exited without a kill or a disk fault`].join(
+        '; ',
+      )
+    : `no ${word} exited without being killed`;
 }
 
 /** The first frame of a stack that is neither in Node.js nor in an assertion, as ` (main.mjs:12)`. */
@@ -61,7 +60,7 @@ function adviceAt(time: number, { faults }: Recording, kinds: readonly FaultKind
   const { service, name } = kind ?? {};
   if (!hasTag(kind, 'refuses') || time > (last?.healVerified ?? Infinity) + LAST_ERROR_NS)
     return '';
-  return `. If it may end at such an error of ${service}, use --without ${name}`;
+  return `. If it is allowed to exit on such an error from ${service}, use --without ${name}`;
 }
 
 /** The message names the exit code itself, so it takes only the last words from a reason that begins with that code. */
@@ -91,8 +90,8 @@ function describeOthers(exits: readonly ServerExit[]): string {
 }
 
 function anomalyOf(exit: ServerExit, word: NodeWord, advice: string): Anomaly {
-  const who = exit.node === CLIENTS ? 'the process of the clients' : `${word} ${exit.node}`;
-  const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
+  const who = exit.node === CLIENTS ? 'the client process' : `${word} ${exit.node}`;
+  const how = exit.isCrash ? 'crashed' : `exited by itself with code ${exit.code}`;
   const { why, stack } = errorOf(exit);
   const when = `at ${(exit.time / 1e9).toFixed(3)} s`;
   const circumstance = circumstanceOf(exit, word);
@@ -144,7 +143,7 @@ export function checkServersLived(
     summary:
       anomalies.length === 0
         ? summaryOfPass(recording, word)
-        : `${anomalies.length} times a ${word} ended without being killed`,
+        : `${anomalies.length} times a ${word} exited without being killed`,
     anomalies,
     ...(ends === 0 ? {} : { excused: { 'ends after a fault of the disk': ends } }),
   };
@@ -176,7 +175,7 @@ export function excusedExits(recording: Recording): string[] {
   const notes = recording.exits.flatMap(({ node, excuse }) =>
     excuse === undefined
       ? []
-      : `node ${node} ended at its start during ${excuse}, and was started again`,
+      : `node ${node} exited at startup during ${excuse}, and was started again`,
   );
   return [...new Set(notes), allowedCrashes(recording) ?? []].flat();
 }

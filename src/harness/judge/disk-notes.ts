@@ -12,7 +12,7 @@ const texts: Readonly<Record<DiskEvent['event'], (server: string, times: string)
   repaired: (server, times) =>
     `Umpire undid the damage of ${server} (${times}), so the run does not show that it recovers by itself`,
   restarted: (server) =>
-    `${server} ran on after a disk error, so Umpire killed and started it before the final reads`,
+    `${server} kept running after a disk error, so Umpire killed and restarted it before the final reads`,
 };
 
 const eventsOf = (run: Run): readonly DiskEvent[] =>

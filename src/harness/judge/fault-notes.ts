@@ -44,7 +44,9 @@ function quickLook({ plan, faults = [] }: Evidence): string[] {
   if (omitted.length === 0) return [];
   const more = omitted.length > OMITTED_MAX ? ' and more' : '';
   const listed = omitted.slice(0, OMITTED_MAX).join(', ');
-  return [`a quick look, with no time for: ${listed}${more}. For those, use --time-limit 90s`];
+  return [
+    `this short run had no time for: ${listed}${more}. To include them, use --time-limit 90s`,
+  ];
 }
 
 /** Each service gets each kind of fault, but a round has time for only one long outage and one long silence. */
@@ -75,7 +77,9 @@ function withoutOperations(faults: readonly FaultRecord[], { system }: Runnable)
       return own.length > 0 && own.every(isIdle);
     });
   if (names.length === 0) return [];
-  return [`${names.join(', ')} overlapped no operation. Lower \`pauseMs\`, or raise --concurrency`];
+  return [
+    `${names.join(', ')} did not overlap any operation. Lower \`pauseMs\`, or raise --concurrency`,
+  ];
 }
 
 /** The faults that a default run has only with a further member of the system or the workload. */
@@ -94,11 +98,11 @@ function neverTried({ plan, isSimulated }: Evidence, workload: Runnable): string
       !isSimulated && hasPeers && !linkProbe && lacks('cut'),
     'a fault that lasts until a failover (add `role` or `failoverMs`)':
       hasPeers && roles?.kind === 'equal' && roles.failoverMs === undefined,
-    'a connection that stays silent for good (add `callLimitMs`)':
+    'a connection that hangs forever (add `callLimitMs`)':
       progress?.callMs === undefined && (system.uses !== undefined || !lacks('break')),
   };
   const untried = Object.entries(gaps).flatMap(([text, isGap]) => (isGap ? text : []));
-  return untried.length === 0 ? [] : [`never tried: ${untried.join(', ')}`];
+  return untried.length === 0 ? [] : [`not tested in this run: ${untried.join(', ')}`];
 }
 
 /** One line, unless no fault has counted. */
@@ -112,7 +116,7 @@ export function metTraffic(all: readonly FaultRecord[]): string[] {
     (name) => `${faults.filter(({ kind }) => kind === name).length} ${name}`,
   );
   return [
-    `these faults met traffic: ${counts.join(', ')}; the longest was ${longest.kind}, for ${formatTime(lengthOf(longest))}`,
+    `faults tested: ${counts.join(', ')}; the longest was ${longest.kind}, for ${formatTime(lengthOf(longest))}`,
   ];
 }
 
@@ -142,7 +146,7 @@ function leftOut(evidence: Evidence, isWritingExpected: boolean): string[] {
       .map(({ id, kind, whyUnmet }) => `fault ${id} (${kind}) did not count: ${whyUnmet}`),
     ...[...new Set(unmet.map(({ why }) => why))].map((reason) => {
       const kinds = unmet.filter(({ why }) => why === reason).map(({ kind }) => kind);
-      return `${kinds.join(', ')} ${kinds.length === 1 ? 'is' : 'are'} left out: ${reason}`;
+      return `${kinds.join(', ')} ${kinds.length === 1 ? 'was' : 'were'} not tested: ${reason}`;
     }),
   ];
 }

@@ -229,14 +229,14 @@ function describeClients(
     return [`clients saw: ${said.join('; ')}${more}`];
   }
   if (!isSeenByClients(cause) && findings.every(({ check }) => check.layer !== 'progress'))
-    return ['clients saw nothing wrong yet: no check of their answers failed'];
+    return ['clients saw nothing wrong yet: no check of their responses failed'];
   if (time === undefined) return [];
   const ends = factsOf(run)
     .operations.flatMap(({ completion }) => completion ?? [])
     .filter((entry) => time <= entry.time && entry.time < time + AFTERMATH_NS);
   if (ends.length === 0) return [];
   const errors = errorsIn(ends.filter((entry) => !isAnswered(entry)));
-  const seen = errors === '' ? 'got an answer to every request' : `saw these errors: ${errors}`;
+  const seen = errors === '' ? 'got a response to every request' : `saw these errors: ${errors}`;
   return [`in the next ${AFTERMATH_NS / 1e9} s clients ${seen}`];
 }
 
@@ -251,24 +251,24 @@ export function describeScene(scene: Scene, word: NodeWord): string {
     case 'lost-writes':
       return describeGap(encounter.gap, word);
     case 'unanswered-call':
-      return `the first unanswered call met ${faultList(faults, word)}`;
+      return `the first unanswered call overlapped ${faultList(faults, word)}`;
     case 'call': {
       const { call, nodes, during, between } = encounter;
-      const text = `the call ${call.f} of ${clientOf(call.invoke)} met ${faultList(during, word)}`;
+      const text = `the call ${call.f} of ${clientOf(call.invoke)} overlapped ${faultList(during, word)}`;
       if (between.length === 0) return text;
-      return `${text}; from ${formatTime(from)} on, ${subject(nodes)} also met ${faultList(between, word)}`;
+      return `${text}; from ${formatTime(from)} on, ${faultList(between, word)} also affected ${subject(nodes)}`;
     }
     case 'nodes': {
       const first = formatTime(from);
       const last = formatTime(to);
       const when = first === last ? `at ${last}` : `between ${first} and ${last}`;
-      const spared = scene.example === undefined ? '' : 'no fault met the calls, but ';
-      return `${spared}${when} ${subject(encounter.nodes)} met ${faultList(faults, word)}`;
+      const spared = scene.example === undefined ? '' : 'no fault overlapped the calls, but ';
+      return `${spared}${when} ${faultList(faults, word)} affected ${subject(encounter.nodes)}`;
     }
     case 'none': {
       const { nodes, time, activeElsewhere: active } = encounter;
       const elsewhere = active === 0 ? '' : `, with ${counted(active, 'fault')} active elsewhere`;
-      return `no fault met ${subject(nodes)} at ${formatTime(time)}${elsewhere}`;
+      return `no fault affected ${subject(nodes)} at ${formatTime(time)}${elsewhere}`;
     }
   }
 }
@@ -284,10 +284,11 @@ function describeGap({ writes, opening, closing }: Gap, word: NodeWord): string 
       ? `${who} acknowledged that write ${when}`
       : `${counted(writes.length, 'write')} in a row are lost, which ${who} acknowledged ${when}`;
   const met: string[] = [];
-  if (opening.length > 0) met.push(`at the first one it met ${faultList(opening, word)}`);
+  if (opening.length > 0)
+    met.push(`at the first write it was affected by ${faultList(opening, word)}`);
   if (closing.length > 0)
-    met.push(`before its next surviving write it met ${faultList(closing, word)}`);
-  return `${lost}; ${met.join(', and ') || 'no fault met it then'}`;
+    met.push(`before its next surviving write it was affected by ${faultList(closing, word)}`);
+  return `${lost}; ${met.join(', and ') || 'no fault affected it at that time'}`;
 }
 
 /** `kill of node 2`. A fault of clients has no nodes. */
@@ -328,7 +329,7 @@ export function operationText({ invoke, completion }: Operation, word: NodeWord)
   const by = completion?.node === undefined ? '' : ` from ${word} ${completion.node}`;
   const error =
     completion?.error === undefined ? '' : ` (${shortened(completion.error, ERROR_MAX)})`;
-  const outcome = completion?.type === 'info' ? 'no certain answer' : completion?.type;
+  const outcome = completion?.type === 'info' ? 'outcome unknown' : completion?.type;
   const end =
     completion === undefined
       ? 'never answered'

@@ -281,7 +281,7 @@ function mayExplain({ sinceNs = 0 }: ServiceEnd, checks: readonly CheckResult[])
   return violationsIn(checks).some(({ anomaly }) => (anomaly?.time ?? Infinity) >= sinceNs);
 }
 
-export const INTERRUPTED = 'The run was interrupted before its end.';
+export const INTERRUPTED = 'The run was interrupted before it finished.';
 
 /** No checker runs: without the heal and the final reads, a write that is only late would look lost. */
 function interrupted(plan: Plan, recording: Recording): Judgement {
@@ -301,7 +301,7 @@ function interrupted(plan: Plan, recording: Recording): Judgement {
 /** No checker counts: the nodes would be blamed for a service that they need. */
 function withoutService(plan: Plan, recording: Recording, { text }: ServiceEnd): Judgement {
   const ends = (recording.serviceEnds ?? []).map((end) => end.text);
-  const exits = recording.exits.map(({ node, reason }) => `node ${node} ended too: ${reason}`);
+  const exits = recording.exits.map(({ node, reason }) => `node ${node} exited too: ${reason}`);
   const problems = recording.problems.filter((problem) => !ends.includes(problem));
   return {
     ...interrupted(plan, recording),
@@ -375,7 +375,10 @@ function findings(
   }
   for (const problem of recording.problems) add('harness-error', problem);
   for (const { value } of found.get('violation')?.length ? [] : factsOf(recording).notes('decided'))
-    add('unknown', `the run ended early for a violation that its end does not show: ${value}`);
+    add(
+      'unknown',
+      `the run was stopped early for a violation that the final checks did not confirm: ${value}`,
+    );
   for (const fault of recording.faults) {
     const name = `fault ${fault.id} (${fault.kind})`;
     if (fault.applied !== undefined && fault.verified === undefined && fault.isMissed !== true) {

@@ -31,7 +31,7 @@ interface Run {
 export const nodeProgress: Checker<Run> = {
   name: 'node-progress',
   promise:
-    'while no fault is open, and after a failover, each node answers, still serves its operations, and ends each call',
+    'while no fault is active, and after a failover, each node responds, still serves its operations, and completes each call',
   property: 'Unavailable',
   layer: 'progress',
   check(run): readonly CheckResult[] {
@@ -50,7 +50,7 @@ export const nodeProgress: Checker<Run> = {
         nodes: [value.node],
       });
     }
-    const good = `each node with clients answered after the last heal, and nothing was stuck for ${knobs.progressMs / 1000} s`;
+    const good = `each node with clients responded after the last heal, and nothing was stuck for ${knobs.progressMs / 1000} s`;
     const result = findings.result('node-progress', 'nodes', good);
     // A plan that was shrunk may have no calls.
     if (result.verdict === 'not-exercised') return [];
@@ -76,7 +76,7 @@ function whatWasNotSeen({ workload, evidence }: Run, answers: NodeAnswers): stri
     const { node, f, answeredNs, unanswered } = track;
     const failed = unanswered.filter(({ invoke }) => invoke.time >= healedNs);
     if (answeredNs >= recoveryNs) continue;
-    const none = `node ${node} answered none of ${counted(failed.length, 'call')}`;
+    const none = `node ${node} responded to none of ${counted(failed.length, 'call')}`;
     if (f !== undefined) {
       if (failed.length >= MIN_CALLS && !answers.isOfReplica(track))
         return `${none} of ${f} ${when} (${errorsOf(track)}). ${IF_REFUSAL}`;
@@ -93,7 +93,7 @@ function whatWasNotSeen({ workload, evidence }: Run, answers: NodeAnswers): stri
     if (late.length < MIN_CALLS || late.some(isOk) || !ends.some(isOk)) continue;
     return (
       `none of ${counted(late.length, 'call')} of ${f} succeeded ${when} (${errorsIn(late)}). ` +
-      "If it may be refused for good, add progressMs: 'never' to the workload"
+      "If it may be refused permanently, add progressMs: 'never' to the workload"
     );
   }
   return undefined;
@@ -136,7 +136,7 @@ function unjudgedFailover({ workload, evidence }: Run): string[] {
     );
     if (silent !== undefined)
       return [
-        `${kind} of node ${nodes} ended while calls to node ${silent.node} still failed after the failover. To judge that, let it last longer than \`failoverProgressMs\` (${failoverProgressMs})`,
+        `${kind} of node ${nodes} ended while calls to node ${silent.node} still failed after the failover. To check that, let the fault last longer than \`failoverProgressMs\` (${failoverProgressMs})`,
       ];
   }
   return [];
@@ -147,13 +147,13 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): Wording {
   const { history, plan, faults = [] } = evidence;
   const invoke = required(history[first], 'the first call of a stuck node');
   const calmNs = time - required(plan.knobs.progressMs, 'the limit of progress') * 1e6;
-  const calm = `although no fault was open after ${formatTime(calmNs)}`;
+  const calm = `although no fault was active after ${formatTime(calmNs)}`;
   if (what === 'call') {
     const more = calls > 1 ? `, like ${counted(calls - 1, 'other call')}` : '';
     return inClauses(
-      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)} and never ended`,
-      `: it was still open at ${formatTime(time)}${more}, ${calm}`,
-      `. If the program promises no end of this call, add mayHang: ['${invoke.f}'] to the workload`,
+      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)} and never returned`,
+      `: it was still pending at ${formatTime(time)}${more}, ${calm}`,
+      `. If this call is allowed to hang, add mayHang: ['${invoke.f}'] to the workload`,
     );
   }
   const isOwn = (one: HistoryEntry): boolean =>
@@ -167,7 +167,7 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): Wording {
     const fault = faults.find(({ id }) => id === failover.fault);
     const { kind, nodes } = required(fault, 'the fault of a failover');
     return inClauses(
-      `node ${node} stopped ${what === 'node' ? 'answering' : `serving ${served}`} ${since}`,
+      `node ${node} stopped ${what === 'node' ? 'responding' : `serving ${served}`} ${since}`,
       `, although node ${failover.leader} had taken over during ${kind} of node ${nodes}`,
       `: none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused (${errors})`,
       `. If it needs more than ${plan.knobs.failoverProgressMs} ms, raise \`failoverProgressMs\` of the workload, or set it to 'never' if the system may wait for its old leader`,
@@ -189,11 +189,11 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): Wording {
     .sort();
   const hasAnswered = history.some((one) => isOwn(one) && one.time <= time && isAnswered(one));
   return inClauses(
-    `node ${node} ${hasAnswered ? `stopped answering ${since}` : 'never answered a call'}`,
+    `node ${node} ${hasAnswered ? `stopped responding ${since}` : 'never responded to a call'}`,
     `: ${none}`,
     others.length === 0
       ? ''
-      : `. ${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} gave no answers either`,
+      : `. ${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} did not respond either`,
     `. If it only needs longer, raise \`progressMs\` of the workload. If it may stay unavailable, give the system kind: (id) => ({ progress: id !== ${node} })`,
   );
 }

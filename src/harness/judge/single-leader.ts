@@ -33,7 +33,7 @@ export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
         kind: 'two-leaders',
         ...inClauses(
           `nodes ${nodes.join(' and ')} both claimed to lead${group === undefined ? '' : ` the group ${group}`} from ${formatTime(sinceNs)} to ${formatTime(time)}`,
-          `, in ${answers} alternating answers`,
+          `, in ${answers} alternating responses`,
           during.length === 0 ? '' : `, during ${during.join(' and ')}`,
         ),
         entries: [index],

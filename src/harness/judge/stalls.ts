@@ -12,7 +12,7 @@ export const LAG_MARGIN_MS = 1000;
 
 const ADVICE = 'run again on a less busy machine';
 const stoodStill = (lagMs: number): string =>
-  `the harness itself stood still for ${Math.round(lagMs)} ms`;
+  `Umpire's own process was stalled for ${Math.round(lagMs)} ms`;
 
 /** `missed`: the first thing that the run did not exercise. Calls time out in a stall, so that may be its cause. */
 export function stallReasons(

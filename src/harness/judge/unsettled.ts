@@ -20,7 +20,7 @@ function describe({ waitedMs, gained, missing }: Unsettled): string {
   const rate = Number(((1000 * gained) / waitedMs).toPrecision(2));
   const work =
     missing === undefined
-      ? `the answers of the final reads had changed ${counted(gained, 'time')}`
+      ? `the results of the final reads had changed ${counted(gained, 'time')}`
       : `${formatCount(gained)} late writes had arrived (${rate} a second), and ${formatCount(missing)} had not`;
   return `the system still made progress ${seconds} s after the last operation: ${work}. Raise \`settleMs\` or \`pauseMs\` of the workload`;
 }

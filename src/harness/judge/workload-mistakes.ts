@@ -156,7 +156,7 @@ function unconverted(
   if (model?.isBuiltIn !== true) return [];
   const written = entries.filter(({ type }) => type === 'invoke').map(({ value }) => value);
   if (written.some((value) => value instanceof Date))
-    return ['draw() gives a Date: draw its toISOString()'];
+    return ['draw() returns a Date: return its toISOString() instead'];
   const texts = new Set(written.filter((value) => typeof value !== 'object').map(String));
   for (const { type, f, value } of entries) {
     const bytes =
@@ -205,5 +205,5 @@ function neverConverted(entries: readonly HistoryEntry[]): readonly string[] {
   const sound = new Set(reads.filter(isSound).map(({ f }) => f));
   const read = reads.find(({ f }) => !sound.has(f));
   if (read === undefined) return [];
-  return [`each answer of ${read.f} is ${String(read.value)}: look at how it is converted`];
+  return [`every result of ${read.f} is ${String(read.value)}: check how it is converted`];
 }

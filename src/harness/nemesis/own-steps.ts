@@ -41,7 +41,7 @@ export function* runStep(clock: Clock, steps: FaultSteps, name: 'start' | 'heal'
       return `${name}() failed: ${messageOf(error)}`;
     }
   }
-  const late = `${name}() did not end within ${timeoutMs} ms; if it needs longer, raise \`timeoutMs\` of the fault`;
+  const late = `${name}() did not finish within ${timeoutMs} ms; if it needs longer, raise \`timeoutMs\` of the fault`;
   const failure = yield* withinLimit(clock, timeoutMs, attempt(), () => late);
   if (failure !== undefined) throw new Error(failure);
 }

@@ -293,7 +293,7 @@ const unused = (name: string): string =>
   `no node used ${name} through the address that it was given`;
 
 const undialled = (name: string): string =>
-  `the faults of links act on TCP connections that a node has dialled, and ${name} had only other traffic`;
+  `link faults affect only TCP connections that a node has opened, and ${name} had only other traffic`;
 
 /** Makes the round trips of the victims' links take so long. The greeting of a server that speaks first takes half of that. */
 function slowSteps(

@@ -20,6 +20,6 @@ export function* followSteps(
       yield* sleep(run.world, STEP_POLL_MS);
     }
   } catch (error) {
-    run.problem(`the behaviour cannot go on: ${messageOf(error)}`);
+    run.problem(`the behaviour cannot continue: ${messageOf(error)}`);
   }
 }

@@ -64,7 +64,7 @@ export function* recover(run: Run): Task {
   };
 
   // While the clock of the plan is stopped, the clients slow down, so that their operations last.
-  const resumeClock = progress && nemesis.clock.stop('answers after the last heal');
+  const resumeClock = progress && nemesis.clock.stop('responses after the last heal');
   yield* all(run.runners.map((runner) => runner.work(isOver)));
   // A call may be open when the clients have no operations left.
   while (isPending()) yield* sleep(world, PENDING_POLL_MS);

@@ -64,7 +64,7 @@ function describeOutage(
       ': it crashes in a loop',
     ];
   if (exit !== undefined)
-    return [`${word} ${exit.node} ended while ${who} started`, `: ${describeExit(exit)}`];
+    return [`${word} ${exit.node} exited during startup`, `: ${describeExit(exit)}`];
 
   const healed = nodes.length === run.nodes.length ? 'everything' : 'all but one server';
   const start = isOfTestFile ? 'their start' : 'its start';

@@ -70,7 +70,7 @@ function* bootstrap(run: Run): Task {
   }
   const { timeoutMs } = plan.final;
   const late = (): string =>
-    `bootstrap() had not ended ${timeoutMs} ms after the start. It is called when each node accepts connections at one of its \`ports\``;
+    `bootstrap() had not returned ${timeoutMs} ms after the start. It is called when each node accepts connections at one of its \`ports\``;
   const error = yield* run.waitFor('bootstrap()', withinLimit(world, timeoutMs, attempt(), late));
   // If a node cannot start, the wait for service reports that, with the node's output.
   if (error !== undefined && supervisor.finalExit === undefined) throw cannotBegin(run, error);

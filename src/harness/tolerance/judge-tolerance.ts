@@ -107,7 +107,7 @@ function oneSided(seen: readonly WorldObservations[]): string[] {
     const hasCrashes = observations.some(({ pattern }) => pattern.crashed.length > 0);
     if (outcomes.size === 0 || !hasCrashes || outcomes.has('unclear')) return [];
     const missing = (['served', 'refused'] as const).filter((name) => !outcomes.has(name));
-    return missing.map((name) => `In the world ${world} no group was ever ${name}.`);
+    return missing.map((name) => `In the ${world} world, no group was ever ${name}.`);
   });
 }
 

@@ -107,7 +107,7 @@ function keepsLosing({ shown }: CampaignRedis): HarnessError {
   return new HarnessError(
     'redis-evicts',
     `Redis at ${shown} lost the queue more than ${formatCount(LOSSES_MAX)} times without a result in between.`,
-    'Give it more memory and maxmemory-policy noeviction. Saved results are safe: campaign --id ID goes on with them.',
+    'Give it more memory and maxmemory-policy noeviction. Saved results are safe: campaign --id ID continues from them.',
   );
 }
 
@@ -221,7 +221,7 @@ async function splitFailed(
 
 function reasonOf(text = 'unknown reason'): string {
   return text.includes('stalled')
-    ? `${WORKERS_LOST_MAX} workers ended or went silent during it`
+    ? `${WORKERS_LOST_MAX} workers exited or stopped responding during it`
     : text;
 }
 

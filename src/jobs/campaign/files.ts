@@ -55,7 +55,7 @@ export function appendRuns(directory: RunDirectory, runs: readonly Numbered[]): 
     throw new HarnessError(
       'disk-full',
       `The disk of ${file} is full.`,
-      'Free some space there, and start the same command again. It goes on with what is saved.',
+      'Free some space there, and start the same command again. It continues from the saved results.',
     );
   }
 }

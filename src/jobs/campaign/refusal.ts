@@ -18,7 +18,7 @@ export function refusalOf(error: unknown, shown: string): HarnessError | undefin
   return new HarnessError(
     'redis-refused',
     `Redis at ${shown} refuses a command.`,
-    `${remedy} Saved results are safe: campaign --id ID goes on with them.`,
+    `${remedy} Saved results are safe: campaign --id ID continues from them.`,
     message,
   );
 }

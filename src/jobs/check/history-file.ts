@@ -69,7 +69,7 @@ function unusedAnswer(history: History, vocabulary: Vocabulary): string | undefi
     if (formOf(vocabulary, name)?.role !== 'update') continue;
     const { input, output } = history.op(row);
     if (confirms(input, output)) continue;
-    return `answers of ${name}, as on line ${history.linesOf(row)[1]}, count as successes. Their values are not checked.`;
+    return `responses of ${name}, as on line ${history.linesOf(row)[1]}, count as successes. Their values are not checked.`;
   }
   return undefined;
 }

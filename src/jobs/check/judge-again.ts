@@ -72,8 +72,9 @@ export function judgeAgain(
     return { ...judged, verdict: 'not-exercised', sentence: lost, reasons: [lost] };
   if (unjudged.size === 0) return judged;
   const notes = [...unjudged].map(
-    ([name, why]) => `not judged: ${name} is newer than this run: ${why}`,
+    ([name, why]) => `not checked: ${name} is newer than this run: ${why}`,
   );
-  const limit = judged.verdict === 'pass' ? ` Not judged: ${[...unjudged.keys()].join(', ')}.` : '';
+  const limit =
+    judged.verdict === 'pass' ? ` Not checked: ${[...unjudged.keys()].join(', ')}.` : '';
   return { ...judged, sentence: judged.sentence + limit, reasons: [...judged.reasons, ...notes] };
 }

@@ -145,7 +145,9 @@ export class WorkerPool<F extends Functions> {
     this.#workers.add(worker);
     worker.on('message', (reply: Reply) => this.#take(worker, reply));
     worker.on('error', (error: Error) => this.#dismiss(worker, error));
-    worker.on('exit', (code) => this.#dismiss(worker, new Error(`a worker ended with ${code}`)));
+    worker.on('exit', (code) =>
+      this.#dismiss(worker, new Error(`a worker exited with code ${code}`)),
+    );
     return worker;
   }
 

@@ -268,7 +268,7 @@ async function findGaps(
   const whyTooFewExposed = (kind: FaultKind): string | undefined => {
     const least = conditionOf(kind, 'exposed-nodes')?.least;
     if (least === undefined || exposed >= least) return undefined;
-    return `it needs ${least} nodes that take faults, and ${system.name} has ${exposed}: raise --nodes`;
+    return `it needs ${least} nodes that faults may target, and ${system.name} has ${exposed}: raise --nodes`;
   };
   const whyNot = (kind: FaultKind): string | undefined =>
     whyNotWithModule(kind, system) ??

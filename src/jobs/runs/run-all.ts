@@ -158,7 +158,7 @@ function limitMsOf({ knobs, faults, final, phases = [] }: Plan): number {
 
 function asLate(run: Ended, limitMs: number): Ended {
   if (run.result.verdict === 'violation') return run;
-  const why = `it did not end within ${counted(Math.ceil(limitMs / 1000), 'second')}. Look for an endless loop, also in the checkers.`;
+  const why = `it did not finish within ${counted(Math.ceil(limitMs / 1000), 'second')}. Look for an endless loop, also in the checkers.`;
   const sentence = `The run proves nothing: ${why}`;
   return { ...run, result: { ...run.result, verdict: 'harness-error', sentence, reasons: [why] } };
 }

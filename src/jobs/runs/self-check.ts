@@ -110,7 +110,7 @@ async function checkInert(
     isAboutTraces: false,
     text: passed
       ? `noticed: ${result.reasons[0] ?? result.sentence}`
-      : `NOT noticed: the run ended as ${result.verdict}`,
+      : `NOT noticed: the verdict was ${result.verdict}`,
   };
 }
 

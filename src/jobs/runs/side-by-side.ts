@@ -63,7 +63,9 @@ export class SideBySide {
       if (this.isAlike(alone)) return alone;
       if (isWrong(alone)) continue;
       this.width = 1;
-      this.#context.progress.line('the runs disturb each other, so they take turns from now on');
+      this.#context.progress.line(
+        'the parallel runs slow each other down, so the remaining runs start one at a time',
+      );
     }
     return await this.firstFailure(plans.filter((plan) => plan !== doubted.plan));
   }

@@ -56,7 +56,7 @@ export function describeShrunk(
 export function nothingToShrink({ verdict }: RunResult, where: string): UsageError {
   return new UsageError({
     code: 'nothing-to-shrink',
-    what: `The plan does not fail ${where}: it ends as ${verdict}.`,
-    next: 'Name a run that violates there.',
+    what: `The plan does not fail ${where}: its verdict is ${verdict}.`,
+    next: 'Name a run that has a violation there.',
   });
 }

@@ -34,8 +34,6 @@ export function unjudgedFinding(earlier: Checked, later: readonly Checked[]): st
   if (finders.length === 0 || checks.some(({ checker }) => finders.includes(checker)))
     return undefined;
   const { notJudged } = limitsOf(later);
-  const reasons = new Set(
-    finders.map((name) => notJudged?.[name] ?? 'had nothing to look at here'),
-  );
-  return `The violation was not tested again. It was found by ${finders.join(', ')}, and that ${[...reasons].join(' or ')}.`;
+  const reasons = new Set(finders.map((name) => notJudged?.[name] ?? 'had nothing to check here'));
+  return `The violation was not tested again. It was found by ${finders.join(', ')}, which ${[...reasons].join(' or ')}.`;
 }

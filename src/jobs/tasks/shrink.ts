@@ -231,11 +231,11 @@ function withoutResult(
   signal.throwIfAborted();
   const sentence =
     runs === 0
-      ? 'Nothing was shrunk: the budget ended before the first run did.'
+      ? 'Nothing was shrunk: the budget ran out before the first run finished.'
       : `Nothing was shrunk: in ${counted(runs, 'run')}, no smaller plan was confirmed to fail.`;
   const reasons = [
     ...(first === undefined ? [] : [`the stored violation stands. ${first.result.sentence}`]),
-    'real nodes take another interleaving in each run. Raise --budget, or shrink another run that has failed',
+    'real nodes interleave differently in each run. Raise --budget, or shrink another run that has failed',
   ];
   const paths = first === undefined ? {} : { directory: shownPath(path) };
   return {

@@ -59,13 +59,16 @@ async function withShrunkRun(
     const left = counted(saved.faults.length, 'fault');
     const kinds = [...new Set(saved.faults.map(({ kind }) => kind))];
     const named = kinds.length <= KINDS_NAMED_MAX ? ` (${kinds.join(', ')})` : '';
-    const unknown = `not known: the budget ended with ${left} left${named}, before a run without each was tried. Raise --shrink-budget`;
+    const unknown = `not known: the budget ran out with ${left} left${named}, before Umpire had tried to remove each one. Raise --shrink-budget`;
     return { ...summary, needs: [unknown], paths };
   }
   // Faults that only overlapped the example may be innocent. The shrunk run has an example of its own.
   const queries = shrunk.run.recording.messageTrace?.queries ?? [];
-  const rows = queries.length === 0 ? 'the row `needs` is' : 'the rows `needs` and `queries` are';
-  const instead = `${rows} about the shrunk run, which fails with: ${saved.sentence}`;
+  const rows =
+    queries.length === 0
+      ? 'the `needs` line describes'
+      : 'the `needs` and `queries` lines describe';
+  const instead = `${rows} the shrunk run, which fails with: ${saved.sentence}`;
   const overlaps = faultsReasonOf(violationsIn(result.checks), recording, word);
   return {
     ...summary,

@@ -139,7 +139,7 @@ export async function runTestFile(
   if (summary === undefined || (summary.verdict === 'pass' && child.exitCode !== 0)) {
     const end = child.signalCode ?? `exit code ${child.exitCode}`;
     throw new Error(
-      `The test of ${path} ended without a verdict (${end}).\n${output.stderr.trim().slice(-COMPLAINT_MAX)}`,
+      `The test of ${path} exited without a verdict (${end}).\n${output.stderr.trim().slice(-COMPLAINT_MAX)}`,
     );
   }
   const { verdict, sentence, seed, paths } = summary;

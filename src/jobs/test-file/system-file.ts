@@ -135,8 +135,8 @@ function requireModule(system: System, path: string): void {
   throw new UsageError({
     code: 'no-module',
     what: `The module ${module} of ${path} is not a file.`,
-    why: `Its path starts at the test file, so it is ${file}.`,
-    next: 'Correct `module`, and write the ending of the file too.',
+    why: `Its path is relative to the test file, so it is ${file}.`,
+    next: 'Correct `module`, and include the file extension.',
   });
 }
 

@@ -62,7 +62,7 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
   const isWhole = request.isFromModel !== true && leftOut.length === 0 && !isInterrupted;
   const reasons: Reason[] = [];
   if (leftOut.length > 0 && !isInterrupted) {
-    const text = `The budget is too small for the job. Of each part, so many runs were left out. ${leftOut.join('; ')}.`;
+    const text = `The budget is too small for the job. Skipped runs, by part: ${leftOut.join('; ')}.`;
     reasons.push(['not-exercised', `${text} Give it more time, or no --budget.`]);
   }
   for (const { title, verdict, sentence } of judged) {

@@ -118,7 +118,7 @@ export function describeModels(
       model: 'Paxos',
       sentence:
         `${checked.Paxos.sentence} ${describeLockstep('paxos', results)} ` +
-        `Paxos over whole logs explained ${formatCount(logs.passed)} of ${counted(logs.judged, 'run')} (${counted(logs.steps, 'step')}); not judged: ${counted(logs.notJudged, 'run')}.`,
+        `Paxos over whole logs explained ${formatCount(logs.passed)} of ${counted(logs.judged, 'run')} (${counted(logs.steps, 'step')}); not checked: ${counted(logs.notJudged, 'run')}.`,
     },
   ];
 }

@@ -53,7 +53,7 @@ export async function runLanes(
     return judgeJob(request, {
       ...{ models, simulated, real },
       times: [
-        { lane: 'start', part: 'bundling, checking models, drawing plans', durationMs },
+        { lane: 'start', part: 'bundling, checking models, generating plans', durationMs },
         ...lanes.all.flatMap(({ times }) => times),
       ],
       leftOut: lanes.all.flatMap(({ name, leftOut }) =>

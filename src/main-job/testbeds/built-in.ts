@@ -87,7 +87,7 @@ async function makeRegistryWorld(
   if (name !== 'process' && name !== 'namespace') {
     throw new HarnessError(
       'no-such-world',
-      `The registry cannot run in the world ${name}.`,
+      `The registry cannot run in the ${name} world.`,
       `Use --world simulation or ${worldOfProcesses()}.`,
     );
   }

@@ -15,13 +15,13 @@ export function runningTestbed(): Testbed {
     async engineFile() {
       throw new UsageError({
         code: 'not-simulated',
-        what: 'A cluster that runs already cannot be simulated.',
+        what: 'A cluster that is already running cannot be simulated.',
         next: 'Use `umpire run --world simulation` for the servers of this project.',
       });
     },
     importEngine: async () => engine,
     makeWorld: async (_, plan) => makeRunningWorld(plan),
-    whyNoContainers: async () => 'the cluster runs already',
+    whyNoContainers: async () => 'the cluster is already running',
   };
 }
 

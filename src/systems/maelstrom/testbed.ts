@@ -60,7 +60,7 @@ export function maelstromTestbed({
       if (name !== 'process') {
         throw new HarnessError(
           'no-such-world',
-          `The nodes of Maelstrom cannot run in the world ${name}.`,
+          `Maelstrom nodes cannot run in the ${name} world.`,
           'Use --world process or simulation.',
         );
       }

@@ -140,7 +140,7 @@ const askRedis = (at: Login, command: string): Promise<string> =>
 async function requireSingleServer(at: Login): Promise<void> {
   const answer = await askRedis(at, 'INFO replication');
   const error = /^-(.*)/m.exec(answer)?.[1];
-  if (error !== undefined || answer === '') throw new Error(error ?? 'it does not answer');
+  if (error !== undefined || answer === '') throw new Error(error ?? 'it does not respond');
   if (!/^role:master\s+connected_slaves:0/m.test(answer))
     throw new Error('it is a replica, or has replicas');
 }

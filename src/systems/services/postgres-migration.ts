@@ -71,7 +71,7 @@ async function runCommand(
   const [code, signal] = await once(child, 'close').finally(() => process.off('exit', kill));
   if (code === 0) return;
   const ending = signal === null ? `exit code ${code}` : `signal ${signal}`;
-  throw new Error(`It ended with ${ending}.\n${output.trimEnd()}`);
+  throw new Error(`It failed with ${ending}.\n${output.trimEnd()}`);
 }
 
 async function migratedDump(

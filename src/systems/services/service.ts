@@ -191,7 +191,8 @@ export function describedService(
       const server = stepped
         ? site.addServer?.(name, stepped)
         : site.addProgram?.(name, port, (host) => program({ host, port }));
-      if (server === undefined) throw new TypeError('it is simulated only beside Node programs');
+      if (server === undefined)
+        throw new TypeError('it can be simulated only together with Node.js programs');
       return simulated(server);
     },
   };

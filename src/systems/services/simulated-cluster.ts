@@ -15,7 +15,8 @@ export function simulateCluster<Access, Controls>(
   name: string,
   complete: (cluster: Cluster) => SimulatedService<Access, Controls>,
 ): SimulatedService<Access, Controls> {
-  if (!hasServers(site)) throw new TypeError('it is simulated only beside Node programs');
+  if (!hasServers(site))
+    throw new TypeError('it can be simulated only together with Node.js programs');
   const clusterSite: ClusterSite = {
     schedule: (delayMs, action) => site.schedule(delayMs, action),
     *addServer(name, own) {

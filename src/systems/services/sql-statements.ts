@@ -28,7 +28,7 @@ function endOfComment(sql: string, start: number): number {
   for (let depth = 1; depth > 0;) {
     const [found] = mark.exec(sql) ?? [];
     if (found === undefined)
-      throw new Error(`at line ${linesIn(sql.slice(0, start)) + 1}: a comment has no end`);
+      throw new Error(`at line ${linesIn(sql.slice(0, start)) + 1}: a comment is not closed`);
     depth += found === '/*' ? 1 : -1;
   }
   return mark.lastIndex;

@@ -12,7 +12,7 @@ async function resultOf(workload: string) {
 
 test.for(['throws', 'rejects'])('a client that %s in a handler is a violation', async (name) => {
   const { verdict, sentence } = await resultOf(name);
-  expect(sentence).toMatch(/process of the clients crashed.*planted.*crashing-clients.mjs:\d+/s);
+  expect(sentence).toMatch(/client process crashed.*planted.*crashing-clients.mjs:\d+/s);
   expect(verdict).toBe('violation');
 });
 
@@ -27,6 +27,6 @@ test('a test file can replace a module', async () => {
 test('a server that gives up is quoted with its reason, and not with its advice', async () => {
   const { sentence } = await resultOf('quits');
   expect(sentence).toMatch(
-    /^Crash: server 1 ended by itself .*last words: the journal has a gap(\. Later it stayed down.*)?$/,
+    /^Crash: server 1 exited by itself .*last words: the journal has a gap(\. Later it stayed down.*)?$/,
   );
 });

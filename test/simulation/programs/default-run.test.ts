@@ -24,9 +24,7 @@ async function runOf(name, options = {}, file = ECHOES) {
 test('a correct client passes all phases, and the verdict says what met traffic', async () => {
   const { verdict, reasons, faults } = (await runOf('none')).result;
   expect(verdict).toBe('pass');
-  expect(reasons[0]).toMatch(
-    /^these faults met traffic: .*; the longest was db-\w+, for (1[6-9]|2\d)\./,
-  );
+  expect(reasons[0]).toMatch(/^faults tested: .*; the longest was db-\w+, for (1[6-9]|2\d)\./);
   for (const kind of [
     'close',
     'truncate',
@@ -40,9 +38,9 @@ test('a correct client passes all phases, and the verdict says what met traffic'
     expect(faults.map((fault) => fault.kind)).toContain(kind);
   }
   expect(reasons[1]).toMatch(
-    /partition-one.* are left out: there was no traffic between the nodes/,
+    /partition-one.* were not tested: there was no traffic between the nodes/,
   );
-  expect(reasons.join()).toContain('a connection that stays silent for good (add `callLimitMs`)');
+  expect(reasons.join()).toContain('a connection that hangs forever (add `callLimitMs`)');
   expect(faults.filter(({ kind }) => kind.startsWith('partition'))).toEqual([]);
 });
 
@@ -55,12 +53,12 @@ test('kills get the time of the partitions between nodes that never talk', async
 });
 
 test.each([
-  ['deaf', /^Unavailable: node \d stopped answering at .* db-/],
-  ['forgets-calls', /^Unavailable: a call of echo to node \d began at .* never ended.* db-/],
+  ['deaf', /^Unavailable: node \d stopped responding at .* db-/],
+  ['forgets-calls', /^Unavailable: a call of echo to node \d began at .* never returned.* db-/],
   ['keeps-bytes', /a reply is wrong/],
   ['whole-chunks', /a reply is wrong/],
-  ['ignores-end', /^Unavailable: node \d stopped answering/],
-  ['gives-up', /^Unavailable: node \d stopped answering/],
+  ['ignores-end', /^Unavailable: node \d stopped responding/],
+  ['gives-up', /^Unavailable: node \d stopped responding/],
 ])('the default run finds the bug %s', async (name, sentence) => {
   expect(toldOf((await runOf(name)).result)).toMatch(sentence);
 });
@@ -113,7 +111,7 @@ test('a pause lasts until the lease of its victim has expired', async () => {
 test.each([
   [
     'cured',
-    /^Unavailable: node 1 stopped answering at .* no fault was open after \d.* db-reset of node 1 /,
+    /^Unavailable: node 1 stopped responding at .* no fault was active after \d.* db-reset of node 1 /,
   ],
   ['hanging', /^Unavailable: a call of echo .* mayHang: \['echo'\].* db-lose-reply /],
   ['must-end', /^Unavailable: a call of echo/],
@@ -143,7 +141,7 @@ test('--without must leave a fault of --nemesis', () => {
 test('a short limit is a quick look, and the verdict says so', async () => {
   const { verdict, reasons } = (await runOf('none', { timeLimitMs: 5000 })).result;
   expect(verdict).toBe('pass');
-  expect(reasons[1]).toMatch(/^a quick look, with no time for: a long outage, /);
+  expect(reasons[1]).toMatch(/^this short run had no time for: a long outage, /);
 });
 
 test('a partition counts only if its links have carried something', async () => {

@@ -32,7 +32,7 @@ test('a system that only lags gets the whole run', async () => {
 
 test('an early end is never a pass', async () => {
   const { verdict, sentence } = await runOf('forgets');
-  expect([verdict, sentence]).toEqual(['unknown', expect.stringContaining('ended early')]);
+  expect([verdict, sentence]).toEqual(['unknown', expect.stringContaining('stopped early')]);
 });
 
 const SHORT = { timeLimitMs: 4000, hasPhases: false };
@@ -44,7 +44,7 @@ test('a check that asserts gets the operation at which it begins to fail', async
 
 test('a write that a later restart repeats names that restart', async () => {
   const { reasons } = await runOf('repeats-at-start', ['kill'], SHORT);
-  expect(reasons[2]).toMatch(/node 1 met .*kill/);
+  expect(reasons[2]).toMatch(/kill.* affected node 1/);
 });
 
 test('each kind of anomaly is counted, and the checker says what it checks', async () => {

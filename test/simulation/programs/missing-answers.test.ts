@@ -11,7 +11,7 @@ test.each([
   [
     { system: 'register', sabotage: throwing(), ...QUIET },
     'violation',
-    /^Unavailable: node 2 never answered a call\W+none of \d+ calls .* × \w+: sabotage/,
+    /^Unavailable: node 2 never responded to a call\W+none of \d+ calls .* × \w+: sabotage/,
   ],
   [
     {
@@ -25,12 +25,12 @@ test.each([
   [
     { system: 'register', sabotage: throwing({ f: 'read' }), ...QUIET },
     'not-exercised',
-    /node 2 answered none of \d+ calls of read at the end \(\d+ × read: sabotage\)/,
+    /node 2 responded to none of \d+ calls of read at the end \(\d+ × read: sabotage\)/,
   ],
   [
     { system: 'register', leader: 'hidden', ...restart('kill-all') },
     'not-exercised',
-    /node 1 answered none of \d+ calls of write after the last heal .* give the system `role`/,
+    /node 1 responded to none of \d+ calls of write after the last heal .* give the system `role`/,
   ],
   [
     {
@@ -60,7 +60,7 @@ test.each([
   [
     { system: 'register', hangingOpens: 1000, ...QUIET },
     'violation',
-    /node 2 never answered a call.*NotConnected \(`open` had not ended\)/,
+    /node 2 never responded to a call.*NotConnected \(`open` had not ended\)/,
   ],
   [
     { system: 'set', workMs: 8000, ...QUIET, timeLimitMs: 6000, isWriteOnly: true },
@@ -90,7 +90,7 @@ test('a pass names the writes, nodes and faults of which it says nothing', async
   const row = { system: 'lock', sabotage, concurrency: 2, timeLimitMs: 3000 };
   const { verdict, reasons } = await simulateRow(row);
   expect(verdict).toBe('pass');
-  expect(reasons.join('\n')).toMatch(/^never tried: .* \(add `callLimitMs`\)/m);
+  expect(reasons.join('\n')).toMatch(/^not tested in this run: .* \(add `callLimitMs`\)/m);
   expect(reasons.join('\n')).toMatch(/^node 2 never served acquire \(\d+ × acquire: sabotage/m);
   expect(reasons).toContain('no client called node 3: raise --concurrency');
 });

@@ -49,7 +49,7 @@ test.each(['partition-one', 'pause'])(
       toldOf(await resultOf('keeps-old-leader', [fault], { nodes: 3, concurrency: 3 })),
     ).toMatch(
       new RegExp(
-        `^Unavailable: node [23] stopped answering at .* node 2 had taken over during ${fault} of node 1`,
+        `^Unavailable: node [23] stopped responding at .* node 2 had taken over during ${fault} of node 1`,
       ),
     );
   },

@@ -12,7 +12,7 @@ test('it names the fault that is needed, and not those that only overlapped', as
   expect(exitCode).toBe(1);
   expect(output).toMatch(/Found a violation.*Duplicate.*shrunk from .* to 1 fault /s);
   expect(output).toMatch(/^needs +kill of node 1 .* needed/m);
-  expect(output).not.toMatch(/ met |overlapped/);
+  expect(output).not.toMatch(/ affected |overlapped/);
   expect(existsSync(run.file('shrunk/report.html'))).toBe(true);
 });
 

@@ -17,7 +17,7 @@ export const ONE_CORE = ['--import', new URL('one-core.mjs', import.meta.url).hr
 export const runUmpire = (...args: Parameters<typeof runOnce>): Promise<Finished> =>
   decided(
     () => runOnce(...args),
-    ({ exitCode, output }) => exitCode === 2 && output.includes('the harness itself stood still'),
+    ({ exitCode, output }) => exitCode === 2 && output.includes("Umpire's own process was stalled"),
   );
 
 function runOnce(

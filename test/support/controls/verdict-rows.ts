@@ -84,7 +84,7 @@ const firstStartRows = [
   {
     title: 'a start that fails also alone',
     app: { table: 'idz' },
-    expected: /^harness-error: .*ended while the nodes started.*"idz"/,
+    expected: /^harness-error: .*exited during startup.*"idz"/,
   },
 ].map((row) => ({
   test: 'ids',

@@ -167,7 +167,7 @@ async function endCapture(): Promise<string | undefined> {
   if (capturing === undefined) return undefined;
   const { tcpdump, lastWords } = capturing;
   capturing = undefined;
-  if (!tcpdump.kill('SIGINT')) return 'tcpdump ended before the run did';
+  if (!tcpdump.kill('SIGINT')) return 'tcpdump exited before the run finished';
   return /^[1-9]\d* packets? dropped by kernel/m.exec(await lastWords)?.[0];
 }
 

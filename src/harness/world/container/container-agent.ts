@@ -247,10 +247,10 @@ class Conversation {
       };
       const timer = setTimeout(() => {
         this.#waiters.delete(id);
-        end({ id, error: `${this.#name} did not answer ${task.task}` });
+        end({ id, error: `${this.#name} did not respond to ${task.task}` });
       }, ANSWER_TIMEOUT_MS);
       if (this.#streams === undefined) {
-        end({ id, error: `${this.#name} has ended: ${this.#lastWords}` });
+        end({ id, error: `${this.#name} has exited: ${this.#lastWords}` });
         return;
       }
       this.#waiters.set(id, end);
@@ -266,7 +266,7 @@ class Conversation {
 
   #end(): void {
     this.#streams = undefined;
-    const error = `${this.#name} has ended: ${this.#lastWords}`;
+    const error = `${this.#name} has exited: ${this.#lastWords}`;
     this.#fail(new Error(error));
     for (const [id, end] of this.#waiters) end({ id, error });
     this.#waiters.clear();

@@ -75,7 +75,8 @@ export class DockerHost implements ContainerHost {
     this.support = containerSupport({
       ...examination,
       clock: options.clockMissing,
-      disk: options.compose && 'the volumes of a Compose file are on no disk of the harness',
+      disk:
+        options.compose && 'the volumes of a Compose file are not on a disk that Umpire controls',
     });
     this.captureMissing = examination.capture;
     this.sharedFolder = examination.access.sharedFolder;
@@ -241,7 +242,7 @@ class Run {
     const isForwarded = isOfUser && !(await hasRoute(started));
     if (isForwarded && (compose ?? morePorts) === undefined) {
       throw new Error(
-        'this host has no route to the containers, as with a rootless engine or one in a virtual machine: run the test on Linux with an engine of root, or use a Compose file',
+        'this host has no route to the containers, as with a rootless engine or one in a virtual machine: run the test on Linux with an engine that runs as root, or use a Compose file',
       );
     }
     const used = await request.startServices?.(gateway);

@@ -33,7 +33,7 @@ export async function findEngine(
     if (typeof found !== 'string') return found;
     failures.push(`${[source, host].filter((word) => word).join(', ')}: ${found}`);
   }
-  return `no Docker engine answers. Tried ${failures.join('; ')}`;
+  return `no Docker engine responds. Tried ${failures.join('; ')}`;
 }
 
 /** True if there is a socket or host at the address. An engine may still not answer there. */
@@ -55,7 +55,8 @@ async function connect(named: string): Promise<Engine | string> {
     // Only this request has a short time limit. Podman starts several programs to report its version.
     await docker.ping();
     const { Version: version } = await docker.version();
-    if (typeof version !== 'string') return 'the program that answers there is not a Docker engine';
+    if (typeof version !== 'string')
+      return 'the program that responds there is not a Docker engine';
     return { docker, host: hostOf(address), version };
   } catch (error) {
     const { code = '' } = error as { readonly code?: string };

@@ -67,7 +67,7 @@ export function limitRequests({ modem }: Docker): void {
         else answered(result);
       });
     });
-    awaitEngine(`answer ${options.method} ${path}`, answer, limitsMs.get(path) ?? usualMs)
+    awaitEngine(`respond to ${options.method} ${path}`, answer, limitsMs.get(path) ?? usualMs)
       .then((result) => callback?.(null, result))
       .catch((error: Error) => {
         connection.abort();

@@ -26,7 +26,7 @@ async function becomesTrue(look: () => Promise<boolean>): Promise<boolean> {
 /** Throws if clients could not reach a server. `agent` publishes `HEARING_PORT`. */
 export async function examinePublishedPort({ port }: ContainerAgent): Promise<void> {
   if (await becomesTrue(async () => (await askText('127.0.0.1', port, '')) === GREETING)) return;
-  throw new Error(`the published port of a container does not answer at 127.0.0.1:${port}`);
+  throw new Error(`the published port of a container does not respond at 127.0.0.1:${port}`);
 }
 
 /**

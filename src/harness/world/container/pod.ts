@@ -135,7 +135,7 @@ export async function startPod(
   image: string,
   settings: PodSettings,
 ): Promise<StartedTestContainer> {
-  const client = await awaitEngine('answer testcontainers', getContainerRuntimeClient());
+  const client = await awaitEngine('respond to testcontainers', getContainerRuntimeClient());
   // The connection of testcontainers has no time limits, and goes to another engine if this one failed once.
   client.container.dockerode.modem = settings.docker.modem;
   return await new Pod(image, settings).start();

@@ -359,7 +359,7 @@ export class ServerContainer implements RealServer {
     const delayMs = this.#options.adoption?.restartDelayMs(code, this.#restarts++);
     if (life.terminated === undefined && delayMs !== undefined) {
       this.log.add(
-        `WARN umpire: the container ended with code ${code}, and its policy starts it again`,
+        `WARN umpire: the container exited with code ${code}, and its restart policy restarts it`,
       );
       await setTimeout(delayMs);
       // A node that cannot start is reported when it does not serve.

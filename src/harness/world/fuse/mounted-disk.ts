@@ -65,7 +65,7 @@ export class MountedDisk {
       this.#waiting.shift()?.resolve(result),
     );
     child.on('close', (code, signal) => {
-      this.failure = `the harness's process for the disk at ${directory} ended: ${complaint.trim() || (signal ?? code)}`;
+      this.failure = `the harness's process for the disk at ${directory} exited: ${complaint.trim() || (signal ?? code)}`;
       for (const waiting of this.#waiting.splice(0)) waiting.reject(new Error(this.failure));
     });
   }

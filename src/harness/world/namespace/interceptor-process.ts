@@ -47,7 +47,7 @@ export class InterceptorProcess {
     });
     const ended = (why: unknown): void => {
       toolPids.delete(child.pid);
-      this.#failure ??= `the proxies beside a node have ended: ${why}`;
+      this.#failure ??= `the proxy process of a node has exited: ${why}`;
       this.#take(this.#failure);
     };
     toolPids.add(child.pid);

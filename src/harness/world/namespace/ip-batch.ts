@@ -47,7 +47,7 @@ export class IpBatch {
     ip.stdout.on('data', take);
     ip.stderr.on('data', take);
     ip.on('error', (error) => this.#end(error.message));
-    ip.on('close', () => this.#end(this.#text.trim() || 'ip has ended'));
+    ip.on('close', () => this.#end(this.#text.trim() || 'the ip command has exited'));
   }
 
   get pid(): number {
@@ -58,7 +58,7 @@ export class IpBatch {
   run(commands: readonly string[]): Promise<void> {
     return new Promise((done, failed) => {
       if (this.#hasEnded) {
-        failed(new Error('ip has ended'));
+        failed(new Error('the ip command has exited'));
         return;
       }
       this.#waiters.push({ done, failed });

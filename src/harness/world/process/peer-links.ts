@@ -41,8 +41,8 @@ export class PeerLinks implements PeerNetwork {
     if (port !== undefined && peers.length > 1 && !names.includes(port))
       throw new HarnessError(
         'definition-invalid',
-        `\`linkProbe\` names the port ${JSON.stringify(port)}, at which the nodes do not dial each other`,
-        'Name one of `ports`, but not the first, which is that of the clients.',
+        `\`linkProbe\` names the port ${JSON.stringify(port)}, which the nodes do not use to connect to each other`,
+        'Name one of `ports`, but not the first, which is the client port.',
       );
     for (const { node: from } of peers) {
       for (const { node: to, ports } of peers) {

@@ -15,9 +15,9 @@ import { type PeerAddress, PeerLinks } from './peer-links.ts';
 
 const LOOPBACK = '127.0.0.1';
 const NO_PROXIES =
-  'nodes that share the loopback address dial each other directly; faults of their links need a `linkProbe`, or network namespaces';
+  'nodes that share the loopback address connect to each other directly; network faults between them need a `linkProbe`, or network namespaces';
 const ONLY_BY_NAME =
-  'on loopback, clients have to dial proxies with other port numbers; ask for that with --nemesis connection';
+  'on loopback, clients have to connect to proxies on other ports; enable that with --nemesis connection';
 
 export function processSupport(system: System, keepsClientPorts = false): Support {
   const gap = system.linkProbe === undefined ? NO_PROXIES : undefined;

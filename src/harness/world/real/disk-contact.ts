@@ -9,7 +9,7 @@ const calls: Readonly<Record<DiskFailure, string>> = {
   flush: 'flush',
 };
 const PREALLOCATED =
-  'A program that preallocates its files meets a full disk only when they are used up. ';
+  'A program that preallocates its files notices a full disk only when they are used up. ';
 const ADVICE = 'Keep the state in that folder, or aim the fault at a node that has state';
 
 export class DiskContact {

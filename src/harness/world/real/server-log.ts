@@ -93,7 +93,7 @@ export class ServerLog {
     const ending = processEnding(code, signal);
     const why = exitReason(ending, this.#ownWarnings(), LAST_LINES);
     const isCrash = endsInCrash(code, signal);
-    this.remember(`the process ended: ${ending}`);
+    this.remember(`the process exited: ${ending}`);
     this.#warningsSinceExit = 0;
     const errors = this.#earlierErrors.splice(0);
     const output = [...errors, ...(errors.length > 0 ? ['…'] : []), ...this.#lastLines];

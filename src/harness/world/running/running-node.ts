@@ -135,7 +135,7 @@ export class RunningNode implements RealServer {
     const giveUpMs = performance.now() + RETURN_MS;
     while (!(await this.#options.answers())) {
       if (performance.now() > giveUpMs) {
-        return `${this.#name} does not answer ${RETURN_MS / 1000} s after its fault ended`;
+        return `${this.#name} does not respond ${RETURN_MS / 1000} s after its fault ended`;
       }
       await pass();
     }
@@ -173,7 +173,7 @@ function runShell(command: string, outputFile: string): Promise<string | undefin
   return new Promise((ended) => {
     const timer = setTimeout(() => {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-      ended(`the command did not end within ${COMMAND_MS / 1000} s`);
+      ended(`the command did not finish within ${COMMAND_MS / 1000} s`);
     }, COMMAND_MS);
     child.once('error', (error) => {
       clearTimeout(timer);
@@ -183,7 +183,7 @@ function runShell(command: string, outputFile: string): Promise<string | undefin
       clearTimeout(timer);
       const said = readFileSync(outputFile, 'utf8').trim().split('\n').at(-1);
       if (code === 0) ended(undefined);
-      else ended(`the command ended with ${signal ?? `code ${code}`}. Its last output: ${said}`);
+      else ended(`the command exited with ${signal ?? `code ${code}`}. Its last output: ${said}`);
     });
   });
 }

@@ -121,7 +121,7 @@ export class RunningWorld extends RealWorld {
 
   async #mustAnswer(address: NodeAddress): Promise<void> {
     for (let tries = 0; tries < ANSWER_TRIES; tries++) if (await this.#answers(address)) return;
-    throw new Error(`no server answers at ${address.host}:${portOf(address)}`);
+    throw new Error(`no server responds at ${address.host}:${portOf(address)}`);
   }
 }
 

@@ -30,6 +30,6 @@ export function whyNotOnPlatform(world: WorldName, running?: RunningCluster): Ob
 export function requireWorld(world: WorldName, running?: RunningCluster): void {
   const obstacle = whyNotOnPlatform(world, running);
   if (obstacle === undefined) return;
-  const message = `The world ${world} does not work on Windows.`;
+  const message = `The ${world} world does not work on Windows.`;
   throw new HarnessError('not-on-this-platform', message, obstacle.remedy, obstacle.why);
 }

@@ -48,7 +48,7 @@ function transactionMisfit(reply: Body, request: Body): string | undefined {
     const isRead = sent[0] === 'r';
     const isSame = isSameValue(got.slice(0, isRead ? 2 : 3), sent.slice(0, isRead ? 2 : 3));
     if (isSame) continue;
-    return `"txn.${place}" is ${excerpt(got)}, which does not answer ${excerpt(sent)}`;
+    return `"txn.${place}" is ${excerpt(got)}, which does not match ${excerpt(sent)}`;
   }
   return undefined;
 }

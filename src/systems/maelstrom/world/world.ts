@@ -276,11 +276,13 @@ export abstract class MaelstromWorld extends BaseWorld implements World {
     const timers = [
       this.schedule(GREETING_MS, () => {
         const words = lastWordOf(node.host.lastWords);
-        finish(`did not answer ${body.type} within ${GREETING_MS / 1000} s; last words: ${words}`);
+        finish(
+          `did not reply to ${body.type} within ${GREETING_MS / 1000} s; last words: ${words}`,
+        );
       }),
     ];
     const watch = (): void => {
-      if (node.end !== undefined) finish(`ended before it answered ${body.type}: ${node.end}`);
+      if (node.end !== undefined) finish(`exited before it replied to ${body.type}: ${node.end}`);
       else if (this.#broken !== undefined) finish(`cannot be tested: ${this.#broken}`);
       else timers[1] = this.schedule(20, watch);
     };

@@ -174,7 +174,7 @@ test('NaN is no violation where the check ignores it, or where no answer has the
     ]),
   ).toEqual([
     expect.stringContaining('does not fit its check'),
-    expect.stringContaining('each answer of read is NaN'),
+    expect.stringContaining('every result of read is NaN'),
     'unknown',
   ]);
 });

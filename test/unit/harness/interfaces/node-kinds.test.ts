@@ -33,7 +33,7 @@ function planOf(kind: (id: number) => unknown, nemesis: readonly string[]): Plan
   });
 }
 
-test('damage is drawn among the nodes that take faults', () => {
+test('damage is drawn among the nodes that faults may target', () => {
   const damage = [...faultKinds.values()]
     .filter(({ needs }) => needs.includes('damage'))
     .map(({ name }) => name);
@@ -58,7 +58,7 @@ test.each(['1', '2', '3'])('a spared node stays in the larger half, with seed %s
 test.each([
   [() => ({ clients: false }), 'no node of s takes clients'],
   [() => ({ faults: false }), 'no node of s takes faults'],
-  [(id: number) => ({ faults: id > 1 }), 'needs 3 nodes that take faults'],
+  [(id: number) => ({ faults: id > 1 }), 'needs 3 nodes that faults may target'],
   [() => ({ client: false }), 'fails for node 1'],
   [() => 'arbiter', 'fails for node 1'],
 ])('a kind that cannot work is refused: %#', (kind, message) => {

@@ -39,8 +39,8 @@ test('the property comes first, then the faults, then what clients saw', () => {
   ];
   expect(reasonsOf([vote], faults)).toEqual([
     'ZAB protocol broken: a vote',
-    "no fault met server 3 at 9.000 s, with 1 fault active elsewhere. Overlap alone does not show which of the run's 6 faults are needed",
-    'clients saw nothing wrong yet: no check of their answers failed',
+    "no fault affected server 3 at 9.000 s, with 1 fault active elsewhere. Overlap alone does not show which of the run's 6 faults are needed",
+    'clients saw nothing wrong yet: no check of their responses failed',
     'found by the checker conformance',
   ]);
 });
@@ -48,7 +48,7 @@ test('the property comes first, then the faults, then what clients saw', () => {
 test('a later fault is not named, and the symptom is named once', () => {
   const read = violated('zookeeper-reads', 'contract', { message: 'a read', time: 12 * S });
   expect(reasonsOf([read, vote], [fault('kill', 2, 11, 12)]).slice(1)).toEqual([
-    'no fault met server 3 at 9.000 s',
+    'no fault affected server 3 at 9.000 s',
     'clients saw it as “Wrong answer” (zookeeper-reads): a read',
     'found by the checker conformance',
   ]);
@@ -117,7 +117,7 @@ test.each([
     const [headline, ...others] = reasonsOf([result], faults, history);
     expect(headline).toMatch(/^Duplicate: /);
     expect(others.join('\n')).toMatch(
-      / of process 0 met kill of server 1 \(1.500 s to 3.000 s\)\. Overlap alone/m,
+      / of process 0 overlapped kill of server 1 \(1.500 s to 3.000 s\)\. Overlap alone/m,
     );
     expect(others.join()).not.toContain('pause');
   },
@@ -166,7 +166,7 @@ test('several crashes are counted, and each other error is shown once', () => {
 });
 
 test.each([
-  ['exit code 3', 3, 'node 2 ended by itself with code 3 at 1.000 s: last words: a; b'],
+  ['exit code 3', 3, 'node 2 exited by itself with code 3 at 1.000 s: last words: a; b'],
   ['signal SIGBUS', -1, 'node 2 crashed at 1.000 s: signal SIGBUS; last words: a; b'],
 ])('an exit with %s names its code once', (ending, code, message) => {
   const exits = [{ node: 2, time: S, code, ...exitReason(ending, ['a; b']), isCrash: code < 0 }];
@@ -230,6 +230,6 @@ test('a stale read names no fault from before its latest witness', () => {
   });
   const faults = [fault('pause', 1, 0.5, 1.5), fault('kill', 1, 55, 56), fault('kill', 2, 60, 61)];
   expect(reasonsOf([stale], faults, history)[1]).toBe(
-    "no fault met the calls, but between 50.000 s and 61.000 s server 1 met kill of server 1 (55.000 s to 56.000 s). Overlap alone does not show which of the run's 3 faults are needed",
+    "no fault overlapped the calls, but between 50.000 s and 61.000 s kill of server 1 (55.000 s to 56.000 s) affected server 1. Overlap alone does not show which of the run's 3 faults are needed",
   );
 });

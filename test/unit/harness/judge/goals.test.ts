@@ -50,9 +50,9 @@ test('a pass names what one of several services did not get', () => {
     isSimulated: true,
   };
   const notes = faultNotes(evidence, workload).join('\n');
-  expect(notes).toContain('a quick look, with no time for: db-pause. ');
+  expect(notes).toContain('this short run had no time for: db-pause. ');
   expect(notes).toContain('no time for a long outage of queue.');
-  expect(notes).toMatch(/^queue-sigterm overlapped no operation/m);
+  expect(notes).toMatch(/^queue-sigterm did not overlap any operation/m);
 });
 
 test('a fault that cannot apply to a service is left out, unless no fault has met that service', () => {
@@ -73,6 +73,6 @@ test('a fault that cannot apply to a service is left out, unless no fault has me
   expect(missedGoals([missed, faultOf('db-kill', [])])).toBe(0);
   expect(missedGoals([missed, faultOf('kill', [1])])).toBe(1);
   expect(faultNotes({ plan, history: [], faults: [missed, { ...missed }] }, workload)).toEqual([
-    'db-power-loss is left out: db had written nothing',
+    'db-power-loss was not tested: db had written nothing',
   ]);
 });

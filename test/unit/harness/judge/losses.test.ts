@@ -95,22 +95,34 @@ test.each([
   [
     'the call',
     [fault('cut', 2.2, 2.4)],
-    'at the first one it met cut of server 1 (2.200 s to 2.400 s)',
+    'at the first write it was affected by cut of server 1 (2.200 s to 2.400 s)',
   ],
   [
     'the node just after them',
     [fault('kill', 5.5, 6)],
-    'before its next surviving write it met kill of server 1 (5.500 s to 6.000 s)',
+    'before its next surviving write it was affected by kill of server 1 (5.500 s to 6.000 s)',
   ],
   [
     'the node twice',
     [fault('cut', 4.5, 8), fault('kill', 5.5, 6)],
-    'before its next surviving write it met cut of server 1 (4.500 s to 8.000 s) and kill',
+    'before its next surviving write it was affected by cut of server 1 (4.500 s to 8.000 s) and kill',
   ],
-  ['the node before a write that survived', [fault('cut', 0.2, 0.5)], 'no fault met it then'],
-  ['another node', [{ ...fault('kill', 2, 6), nodes: [2] }], 'no fault met it then'],
-  ['the node after a write that survived', [fault('kill', 7.1, 8)], 'no fault met it then'],
-  ['no connection', [{ ...fault('reset', 2, 6), isMissed: true }], 'no fault met it then'],
+  [
+    'the node before a write that survived',
+    [fault('cut', 0.2, 0.5)],
+    'no fault affected it at that time',
+  ],
+  ['another node', [{ ...fault('kill', 2, 6), nodes: [2] }], 'no fault affected it at that time'],
+  [
+    'the node after a write that survived',
+    [fault('kill', 7.1, 8)],
+    'no fault affected it at that time',
+  ],
+  [
+    'no connection',
+    [{ ...fault('reset', 2, 6), isMissed: true }],
+    'no fault affected it at that time',
+  ],
 ])('two writes are lost, and a fault met %s', (_, faults, words) => {
   const scene = sceneWith([0, 3, 4, 5], faults);
   expect(scene.encounter.code).toBe('lost-writes');
@@ -140,6 +152,6 @@ test('several streaks of lost writes are only counted by their faults', () => {
 
 test('a fault that was only near a loss is not named', () => {
   const reason = reasonWith([0], [fault('cut', 0.2, 0.5), fault('pause', 3.2, 3.5)]);
-  expect(reason).toContain('no fault met it then');
+  expect(reason).toContain('no fault affected it at that time');
   expect(reason).not.toMatch(/cut|pause/);
 });

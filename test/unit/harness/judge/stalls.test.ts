@@ -44,7 +44,7 @@ function judged({ read = 1, checkers = workload.checkers, ...more } = {}) {
 test('checks of the order of events keep their verdict after a stall, with a note', () => {
   expect(judged()).toMatchObject({
     verdict: 'pass',
-    reasons: ['the harness itself stood still for 1300 ms'],
+    reasons: ["Umpire's own process was stalled for 1300 ms"],
   });
   expect(judged({ read: 2 }).verdict).toBe('violation');
 });
@@ -61,7 +61,7 @@ test('a stall takes away the violation of a check that measures time, and no oth
 
 test("a checker without the mark makes the run unknown, and none of ZooKeeper's has it", () => {
   const checkers = workload.checkers.map((one) => ({ ...one, toleratesStalls: undefined }));
-  expect(judged({ checkers }).sentence).toMatch(/^Undecided: the harness itself stood still/);
+  expect(judged({ checkers }).sentence).toMatch(/^Undecided: Umpire's own process was stalled/);
   expect(judged({ checkers, maxLagMs: 900 }).verdict).toBe('pass');
   expect(zookeeperCheckers.filter((one) => one.toleratesStalls)).toEqual([]);
 });
@@ -69,7 +69,7 @@ test("a checker without the mark makes the run unknown, and none of ZooKeeper's 
 test('what a stalled run has not exercised comes before the stall', () => {
   const faults = [{ id: 'f1', kind: 'kill', nodes: [], requested: 1, evidence: 'no time' }];
   expect(judged({ faults }).sentence).toMatch(
-    /^Undecided: fault f1 .* was not applied.* stood still/,
+    /^Undecided: fault f1 .* was not applied.* was stalled/,
   );
 });
 
@@ -77,6 +77,6 @@ test('a wait that ran out is a violation, unless a long stall came after the hea
   const unavailable = [{ phase: 'final', message: 'node 1 did not serve', time: 9 }];
   expect(judged({ unavailable, maxLagMs: 70_000, finalLagMs: 1300 }).verdict).toBe('violation');
   expect(judged({ unavailable, maxLagMs: 70_000, finalLagMs: 70_000 }).sentence).toMatch(
-    /^Undecided: .*did not serve.* stood still/,
+    /^Undecided: .*did not serve.* was stalled/,
   );
 });

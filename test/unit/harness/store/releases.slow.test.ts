@@ -152,7 +152,7 @@ describe('release 5786800', () => {
   ])('%s is judged without the newer %s, which is named', async (name, newer) => {
     const again = await check(unpack('5786800', `runs/${name}`));
     expect(again.verdict).toBe('pass');
-    expect(again.sentence).toMatch(new RegExp(`Not judged: .*${newer}`));
+    expect(again.sentence).toMatch(new RegExp(`Not checked: .*${newer}`));
     expect(checkersWith('pass', again)).toContain('final-reads');
   });
 });

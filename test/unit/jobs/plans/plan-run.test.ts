@@ -83,7 +83,7 @@ describe.skipIf(process.platform === 'win32')('before any node starts', () => {
     const { check, plan, lines } = asking({ nemesis: 'partition' }, { kind });
     await check('simulation');
     expect(lines).toEqual([
-      'left out: partition-majorities-ring (it needs 3 nodes that take faults, and mock has 2: raise --nodes)',
+      'left out: partition-majorities-ring (it needs 3 nodes that faults may target, and mock has 2: raise --nodes)',
     ]);
     expect(new Set((await plan('simulation')).faults.map((fault) => fault.kind)).size).toBe(4);
   });

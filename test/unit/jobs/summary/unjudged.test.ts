@@ -24,7 +24,7 @@ test.each(['idle-servers', 'timely-service', 'durable-reports', 'lonely-leaders'
     const earlier = resultOf('violation', name);
     const later = { ...real, notJudged: { [name]: 'needs a simulation' } };
     expect(unjudgedFinding(earlier, [later])).toBe(
-      `The violation was not tested again. It was found by ${name}, and that needs a simulation.`,
+      `The violation was not tested again. It was found by ${name}, which needs a simulation.`,
     );
     expect(
       replayCommands('run', { faults: [] }, earlier, { mayRunAsProcesses: () => true }).join(),

@@ -123,7 +123,7 @@ test('a missing pair, a missed goal and work that was left out each stand agains
   ]);
   expect(judged({ tally: { goals: [{ name: 'TRUNC', count: 0 }] } }).reasons[0]).toContain('TRUNC');
   expect(judged({ leftOut: ['real servers: tolerance'] }).reasons[0]).toMatch(
-    /left out.*tolerance/,
+    /Skipped runs.*tolerance/,
   );
 });
 

@@ -88,7 +88,7 @@ export class ComposeProject {
       const foreign = foreignMount(info, this.#project, sources);
       if (foreign !== undefined)
         throw refusalOf(this.#system.path)(
-          `${service} could write to ${foreign}, which is no copy of the run.`,
+          `${service} could write to ${foreign}, which is not a copy made for this run.`,
           'Mount it with :ro, or use a named volume.',
         );
       if (this.#isNode(service) && policyOf(info).Name !== 'no')

@@ -124,7 +124,7 @@ function withFreeSubnets(
     if (address !== undefined)
       throw refuse(
         `${inUse}, and the file names the address ${address} in it.`,
-        'Stop the other project with `docker compose down`, or use host names in place of addresses.',
+        'Stop the other project with `docker compose down`, or use host names instead of addresses.',
       );
     warn(`${inUse}, so the run gets another one.`);
     return [name, { ...network, ipam: undefined }];

@@ -72,7 +72,7 @@ export class DatabaseTarget extends ComposeTarget {
 
   notes(): ServiceEnd[] {
     const { key, mayForget } = this.#place;
-    const gaps = [`${key}-power-loss, because its files are on no disk of the harness`];
+    const gaps = [`${key}-power-loss, because its files are not on a disk that Umpire controls`];
     if (mayForget && !this.#wasKilled)
       gaps.push(`${key}-kill or ${key}-sigterm, because it has no volume. --nemesis can add those`);
     return [{ state: 'premise', text: `got no ${gaps.join(', and no ')}` }];

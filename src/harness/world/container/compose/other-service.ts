@@ -46,7 +46,7 @@ export class OtherService implements RunningService {
 
   restarts(): ServiceEnd | undefined {
     if (this.#restarts === 0) return undefined;
-    const text = `ended ${counted(this.#restarts, 'time')}${this.#how}, and its policy starts it again`;
+    const text = `exited ${counted(this.#restarts, 'time')}${this.#how}, and its restart policy restarts it`;
     return this.#askedMs - this.#restartedMs > RESTART_MS
       ? { state: 'restarted', text }
       : { state: 'restarting', text: this.#withOutput(text) };

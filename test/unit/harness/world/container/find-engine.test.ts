@@ -82,7 +82,7 @@ withSockets('the current context, and DOCKER_CONTEXT before it', async () => {
   const found = { host: `unix://${live}` };
   expect(await findEngine(enginePlaces(current, [dead]))).toMatchObject(found);
   expect(await findEngine(enginePlaces({ ...current, DOCKER_CONTEXT: 'other' }, [live]))).toMatch(
-    /^no Docker engine answers\. Tried the context "other": ENOENT/,
+    /^no Docker engine responds\. Tried the context "other": ENOENT/,
   );
   const byDefault = { ...current, DOCKER_CONTEXT: 'default' };
   expect(await findEngine(enginePlaces(byDefault, [live]))).toMatchObject(found);
@@ -117,7 +117,7 @@ withSockets('a live socket behind dead ones', async () => {
 withSockets('says what was tried, and why each failed', async () => {
   const missing = join(folder, 'none.sock');
   expect(await findEngine(enginePlaces(none, [dead, missing]))).toBe(
-    `no Docker engine answers. Tried ${dead}: nothing listens there; ${missing}: there is no such socket`,
+    `no Docker engine responds. Tried ${dead}: nothing listens there; ${missing}: there is no such socket`,
   );
   expect(await findEngine(enginePlaces(none, [missing]))).toMatch(/^no socket of Docker or Podman/);
   const remote = { DOCKER_CONFIG: configure('remote', 'ssh://me@far.example') };
