@@ -49,14 +49,14 @@ test.each([
   ['counter, amounts', 'window'],
   ['multi-register', 'window'],
 ])('a long valid history of %s is decided by %s', (name, engine) => {
-  expect(checkLong(name).text).toContain(`an order was found (${engine})`);
+  expect(checkLong(name).text).toContain(`(algorithm "${engine}"), and verified it`);
 });
 
 test.each(['counter, ones', 'counter, amounts', 'counter, increments', 'sequence'])(
   'a stale response of %s is explained by two operations',
   (name) => {
     const { text } = checkLong(name, { lie: 'stale' });
-    expect(text).toContain('These 2 operations contradict one another, with any outcome');
+    expect(text).toContain('These 2 operations contradict one another, whether or not');
   },
 );
 

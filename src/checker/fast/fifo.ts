@@ -21,6 +21,7 @@ import {
   type Container,
   CoveredGaps,
   covering,
+  describeCovering,
   type Interval,
   intervalsOf,
   isContainer,
@@ -78,8 +79,7 @@ class Fifo {
       const gap = covered.firstFree(start[op] as number);
       if (gap >= (end[op] as number)) {
         const chain = covering(intervals, start[op] as number, (end[op] as number) - 1);
-        const names = chain.map(({ value }) => shown(this.#history, value)).join(', ');
-        const why = `a dequeue found nothing although the queue always held one of ${names}`;
+        const why = `a dequeue found nothing, although ${describeCovering(this.#history, chain, 'queue')}`;
         return violation(this.#history, [op, ...this.#rowsOf(chain)], why);
       }
       const others = byGap.get(gap);

@@ -111,6 +111,17 @@ export function shown(history: History, value: number): string {
   return canonicalText(history.dictionaries.values.at(value));
 }
 
+/** Names the values that a removal has overlooked. `chain` is a result of `covering`. */
+export function describeCovering(
+  history: History,
+  chain: readonly Interval[],
+  container: string,
+): string {
+  const names = chain.map(({ value }) => shown(history, value)).join(', ');
+  const values = chain.length === 1 ? 'the value' : 'at least one of the values';
+  return `${values} ${names} was in the ${container} the whole time`;
+}
+
 /** The operations of some values. */
 export function rowsOf(intervals: Iterable<Interval>): number[] {
   const rows: number[] = [];

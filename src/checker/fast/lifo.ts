@@ -17,6 +17,7 @@ import {
   type Container,
   CoveredGaps,
   covering,
+  describeCovering,
   type Interval,
   intervalsOf,
   isContainer,
@@ -100,8 +101,7 @@ function checkEmpties(history: History, container: Container): FastResult | unde
   for (const op of empties) {
     if (covered.firstFree(start[op] as number) < (end[op] as number)) continue;
     const chain = covering(intervals, start[op] as number, (end[op] as number) - 1);
-    const names = chain.map(({ value }) => shown(history, value)).join(', ');
-    const why = `a pop found nothing although the stack always held one of ${names}`;
+    const why = `a pop found nothing, although ${describeCovering(history, chain, 'stack')}`;
     return violation(history, [op, ...rowsOf(chain)], why);
   }
   return undefined;

@@ -12,6 +12,7 @@ import {
   type Container,
   CoveredGaps,
   covering,
+  describeCovering,
   type Interval,
   intervalsOf,
   isContainer,
@@ -104,11 +105,10 @@ function refute(
   const from = interval?.removeFrom ?? (history.start[op] as number);
   const to = interval?.removeTo ?? (history.end[op] as number) - 1;
   const chain = covering(lesser, from, to);
-  const names = chain.map(({ value }) => shown(history, value)).join(', ');
   const what =
     interval === undefined ? 'nothing was found' : `${shown(history, interval.value)} came out`;
   const own = interval === undefined ? [] : rowsOf([interval]);
-  const why = `${what} although one of ${names} was always inside`;
+  const why = `${what}, although ${describeCovering(history, chain, 'queue')}`;
   return violation(history, [op, ...own, ...closure(chain, lesser)], why);
 
   /**

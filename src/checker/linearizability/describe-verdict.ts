@@ -1,14 +1,26 @@
 /** Writes verdicts as text and as JSON. */
 
-import { formatCount } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import { type History, NEVER } from '../history/columns.ts';
 import type { Model } from '../models/model.ts';
 import { describeOp } from '../models/model.ts';
 import type { HistoryVerdict, PartVerdict, Violation } from './decide.ts';
 import { drawOperations } from './draw.ts';
 import type { CoreExplanation } from './explain.ts';
+import {
+  causeOf,
+  coreTitle,
+  HELPERS_NOTE,
+  isProjected,
+  linesText,
+  methodOf,
+  ORDERS_TITLE,
+  progressOf,
+  proofOf,
+  relatedRows,
+} from './verdict-words.ts';
 
-/** A text for people: one paragraph for each part that is not linearizable or not decided. */
+/** Explains a verdict in plain text, with a section for each key that is not linearizable or could not be decided. */
 export function describeVerdict<State>(
   verdict: HistoryVerdict,
   history: History,
@@ -16,11 +28,11 @@ export function describeVerdict<State>(
 ): string {
   if (verdict.notExercised !== undefined) return `not-exercised: ${verdict.notExercised}`;
   const erased = model as Model;
-  const count = `${formatCount(verdict.operations)} operations`;
+  const count = counted(verdict.operations, 'operation');
   if (verdict.verdict === 'linearizable') {
-    const engines = [...new Set(verdict.parts.map(({ engine }) => engine))].join(', ');
-    const parts = verdict.parts.length === 1 ? '' : ` in ${verdict.parts.length} parts`;
-    return `linearizable: ${count}${parts}, an order was found (${engines}) and replayed`;
+    const methods = [...new Set(verdict.parts.map(({ engine }) => methodOf(engine)))];
+    const keys = verdict.parts.length === 1 ? '' : ` on ${counted(verdict.parts.length, 'key')}`;
+    return `linearizable: ${count}${keys}\nUmpire found a valid order by ${methods.join(' and by ')}, and verified it with the model.`;
   }
   const paragraphs = verdict.parts
     .filter((part) => part.verdict !== 'linearizable')
@@ -31,69 +43,58 @@ export function describeVerdict<State>(
 function describePart(part: PartVerdict, history: History, model: Model): string {
   const where = part.key === '' ? '' : `${part.key}: `;
   if (part.verdict === 'unknown') {
-    const { cause, message, progress } = part;
-    const why = message === undefined ? cause : `${cause}: ${message}`;
-    const far = `${formatCount(progress.passed)} of ${formatCount(progress.total)} answers`;
-    return `${where}unknown (${why}) after ${formatCount(part.steps)} steps, ${far} passed`;
+    const progress = part.steps === 0 ? '' : ` ${progressOf(part)}`;
+    return `${where}unknown: ${causeOf(part)}.${progress}`;
   }
   if (part.verdict === 'linearizable') return `${where}linearizable`;
-  const { reasons, explanation } = part.violation;
-  const lines = [`${where}not linearizable: ${reasons[0] ?? 'no order fits'}`];
-  const others = isProjected(part.violation)
-    ? 'other values left out'
-    : 'with any outcome of the others';
-  if (explanation !== undefined) {
-    const shown = asWitnessed(history, part.violation);
-    lines.push('', ...describeCore(explanation, shown, model, others));
-  }
-  lines.push('', foundBy(part.engine, explanation));
+  const { violation } = part;
+  const { reasons, explanation } = violation;
+  const lines = [`${where}not linearizable: ${reasons[0] ?? 'there is no valid order'}`];
+  if (explanation !== undefined)
+    lines.push('', ...describeCore(violation, explanation, asWitnessed(history, violation), model));
+  lines.push('', ...proofOf(part.engine, explanation));
   return lines.join('\n');
 }
 
-/** True if a fast path has left out other values of the object to show the violation. */
-export const isProjected = ({ witness }: Violation): boolean =>
-  witness !== undefined && witness.isCore !== true;
-
-export const EXCERPT_TITLE =
-  'The budget ended before a small set of contradicting operations was found. These are the last operations up to the wrong response';
-
-function coreTitle({ core, isExcerpt }: CoreExplanation, others: string): string {
-  if (isExcerpt) return `${EXCERPT_TITLE}:`;
-  if (core.length === 1) return `This operation is impossible, ${others}:`;
-  return `These ${formatCount(core.length)} operations contradict one another, ${others}:`;
-}
-
 function describeCore(
+  violation: Violation,
   explanation: CoreExplanation,
   history: History,
   model: Model,
-  others: string,
 ): readonly string[] {
   const name = (row: number): string => describeOp(model, history.op(row));
   const { core, waysOut } = explanation;
   const lines = [
-    coreTitle(explanation, others),
+    `${coreTitle(violation, explanation)}:`,
     ...drawOperations(model, history, core).map((line) => `  ${line}`),
   ];
-  if (waysOut.length > 0) lines.push('', 'No order of them is legal:');
+  if (waysOut.length > 0) lines.push('', `${ORDERS_TITLE}:`);
   for (const { order, next, reason } of waysOut) {
-    // The core is certain. Any other operation in an order only may have happened.
-    const steps = order.map((row) => `${core.includes(row) ? '' : 'perhaps '}${name(row)}`);
+    const steps = order.map((row) => `${history.end[row] === NEVER ? 'perhaps ' : ''}${name(row)}`);
     const begun = order.length === 0 ? 'at the beginning' : `after ${steps.join(', ')}`;
     lines.push(`  ${begun}: ${name(next)} has to be next, but ${reason}`);
   }
-  return lines;
+  if (waysOut.some(({ order }) => order.some((row) => !core.includes(row))))
+    lines.push(`  ${HELPERS_NOTE}`);
+  const shown = [...core, ...relatedRows(violation)].sort((a, b) => a - b);
+  return [...lines, ...describeLines(shown, history, model)];
 }
 
-function foundBy(engine: string, explanation: CoreExplanation | undefined): string {
-  const { confirmedBy, isIrreducible = false } = explanation ?? {};
-  const second = confirmedBy === undefined ? 'not confirmed' : `confirmed by ${confirmedBy}`;
-  return `Found by ${engine}, ${second}${isIrreducible ? '; this set is minimal' : ''}.`;
+function describeLines(rows: readonly number[], history: History, model: Model): string[] {
+  if (history.lines === undefined) return [];
+  const width = rows.reduce((most, row) => Math.max(most, linesText(history, row).length), 0);
+  const lines = rows.map((row) => {
+    const operation = `process ${history.processOf(row)}: ${describeOp(model, history.op(row))}`;
+    const outcome = history.end[row] === NEVER ? ', which may or may not have taken effect' : '';
+    return `  ${linesText(history, row).padEnd(width)}  ${operation}${outcome}`;
+  });
+  return ['', 'Where to find the requests and responses in the history:', ...lines];
 }
 
 /** The history for a violation's witness: its reads do not show the values that were left out. */
-export function asWitnessed(history: History, { witness }: Violation): History {
-  if (witness === undefined) return history;
+export function asWitnessed(history: History, violation: Violation): History {
+  const { witness } = violation;
+  if (witness === undefined || !isProjected(violation)) return history;
   const input = history.input.slice();
   const output = history.output.slice();
   witness.rows.forEach((row, at) => {
@@ -118,6 +119,7 @@ export function verdictJson<State>(
       key: history.keyOf(row),
       ...history.op(row),
       text: describeOp(model, shown.op(row)),
+      lines: history.linesOf(row),
       start: history.start[row],
       end: end === NEVER ? null : end,
     };

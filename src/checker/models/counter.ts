@@ -38,7 +38,7 @@ export function counterModel(options: CounterOptions = {}): Model<Exact> {
       return op.outcome === 'ok' ? `${op.f} → ${show(op.output)}` : `${op.f}${ending}`;
     },
     reason: (state, op) =>
-      `the counter stands at ${state}, so that ${op.f} answers ${after(state, op)}, ` +
+      `the counter is ${state}, so ${op.f} must return ${after(state, op)}, ` +
       `not ${show(op.output)}`,
   });
 }

@@ -150,7 +150,9 @@ function ofModel(model: Model): HistoryChecker {
       const verdict = notExercised === undefined ? VERDICTS[found.verdict] : 'not-exercised';
       const lines = [describeVerdict(found, history, model)];
       if (name === 'counter' && verdict === 'violation') {
-        lines.push("Jepsen's checker of counters asks for less: --model counter-bounds.");
+        lines.push(
+          "note: Jepsen's counter checker (--model counter-bounds) is weaker, and can miss this bug.",
+        );
       }
       const note = verdict === 'pass' ? unseenUpdates(history, model) : undefined;
       if (note !== undefined) lines.push(`note: ${note}.`);

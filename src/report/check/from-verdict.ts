@@ -3,12 +3,19 @@
 import { type History, NEVER } from '../../checker/history/columns.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import type { HistoryVerdict, PartVerdict } from '../../checker/linearizability/decide.ts';
-import { asWitnessed, isProjected } from '../../checker/linearizability/describe-verdict.ts';
+import { asWitnessed } from '../../checker/linearizability/describe-verdict.ts';
+import {
+  causeOf,
+  coreTitle,
+  linesText,
+  methodOf,
+  progressOf,
+  proofOf,
+  relatedRows,
+} from '../../checker/linearizability/verdict-words.ts';
 import { describeOp, type Model } from '../../checker/models/model.ts';
 import type { CheckPageInput, PageOperation, PagePart, PageStep, PageWayOut } from './input.ts';
 
-/** Operations of a witness that are drawn at most. */
-const MAX_NAMED = 50;
 const MAX_STEPS = 250;
 const MAX_AROUND = 80;
 const MAX_STATE = 80;
@@ -30,7 +37,6 @@ export function checkPageInput(parts: CheckPageParts): CheckPageInput {
     model: verdict.model,
     verdict: verdict.verdict,
     operations: verdict.operations,
-    steps: verdict.steps,
     parts: verdict.parts.map((part) => pagePart(part, describer)),
   };
 }
@@ -54,6 +60,7 @@ class OperationDescriber {
       row,
       process: this.history.processOf(row),
       text: this.text(row),
+      lines: linesText(this.history, row),
       start: this.history.start[row] as number,
       end: end === NEVER ? null : end,
     };
@@ -76,8 +83,8 @@ function pagePart(part: PartVerdict, { history, model }: OperationDescriber): Pa
     isBad ? asWitnessed(history, part.violation) : history,
     model,
   );
-  const { key, engine, operations, crashed, steps } = part;
-  const common = { key, engine, operations, crashed, steps };
+  const { key, engine, operations, crashed } = part;
+  const common = { key, method: methodOf(engine), operations, crashed };
   switch (part.verdict) {
     case 'linearizable': {
       const order = stepsOf(part.order, describer);
@@ -89,13 +96,6 @@ function pagePart(part: PartVerdict, { history, model }: OperationDescriber): Pa
       const { reasons, explanation, witness, blocked } = part.violation;
       const core = explanation?.core ?? [];
       const due = explanation?.blocked ?? blocked;
-      const inWays = (explanation?.waysOut ?? []).flatMap(({ order, next }) => [...order, next]);
-      // The reason of a fast path is about its witness.
-      const inReason = isProjected(part.violation)
-        ? witness?.rows.subarray(0, MAX_NAMED)
-        : [blocked];
-      const mentioned = [...(inReason ?? []), ...inWays];
-      const named = [...new Set(mentioned)].filter((row) => !core.includes(row));
       return {
         ...common,
         verdict: 'non-linearizable',
@@ -103,45 +103,32 @@ function pagePart(part: PartVerdict, { history, model }: OperationDescriber): Pa
         reasons:
           witness !== undefined
             ? reasons
-            : reasons.map((reason) => `${describer.text(blocked)}: ${reason}`),
+            : reasons.map((reason) => `${describer.text(blocked)} is not possible: ${reason}`),
         blocked: due,
         core: core.map((row) => describer.operation(row)),
-        named: named.map((row) => describer.operation(row)),
+        named: relatedRows(part.violation).map((row) => describer.operation(row)),
         around: around(core, explanation?.prefix ?? [], describer),
         waysOut: (explanation?.waysOut ?? []).map((way): PageWayOut => {
           const order = way.order.map((row) => {
-            return { text: describer.text(row), isOfCore: core.includes(row) };
+            const isUnanswered = describer.endOf(row) === NEVER;
+            return { text: describer.text(row), isOfCore: core.includes(row), isUnanswered };
           });
           return { order, next: describer.text(way.next), reason: way.reason };
         }),
-        confirmedBy: explanation?.confirmedBy ?? null,
-        isIrreducible: explanation?.isIrreducible ?? false,
-        isExcerpt: explanation?.isExcerpt ?? false,
-        isProjected: isProjected(part.violation),
+        title: explanation === undefined ? '' : coreTitle(part.violation, explanation),
+        proof: proofOf(engine, explanation),
       };
     }
-    case 'unknown': {
-      const { cause, message, progress } = part;
-      const why = causes[cause];
+    case 'unknown':
       return {
         ...common,
-        ...progress,
+        ...part.progress,
         verdict: 'unknown',
-        cause: message === undefined ? why : `${why}: ${message}`,
+        cause: causeOf(part),
+        progress: progressOf(part),
       };
-    }
   }
 }
-
-const causes: Readonly<Record<Extract<PartVerdict, { verdict: 'unknown' }>['cause'], string>> = {
-  steps: 'The budget of steps ended',
-  bytes: 'The budget of memory ended',
-  deadline: 'The time was up',
-  aborted: 'It was stopped',
-  'model-error': 'The model threw an error',
-  skipped: 'Skipped: another part had failed',
-  'not-applicable': 'No fast path applies',
-};
 
 /** The beginning of the order, replayed. */
 function stepsOf(order: Int32Array, describer: OperationDescriber): readonly PageStep[] {

@@ -8,7 +8,6 @@ export interface CheckPageInput {
   readonly model: string;
   readonly verdict: 'linearizable' | 'non-linearizable' | 'unknown';
   readonly operations: number;
-  readonly steps: number;
   readonly cpuMs: number;
   readonly parts: readonly PagePart[];
 }
@@ -18,6 +17,8 @@ export interface PageOperation {
   readonly row: number;
   readonly process: ProcessName;
   readonly text: string;
+  /** Such as `lines 3 and 8`. Empty if the history has no line numbers. */
+  readonly lines: string;
   /** Ranks of the events. `end` is null if the history has no answer. */
   readonly start: number;
   readonly end: number | null;
@@ -31,7 +32,11 @@ export interface PageStep {
 
 /** A legal beginning, and why it can't go on. */
 export interface PageWayOut {
-  readonly order: readonly { readonly text: string; readonly isOfCore: boolean }[];
+  readonly order: readonly {
+    readonly text: string;
+    readonly isOfCore: boolean;
+    readonly isUnanswered: boolean;
+  }[];
   readonly next: string;
   readonly reason: string;
 }
@@ -39,10 +44,10 @@ export interface PageWayOut {
 interface PartCommon {
   /** Empty if the history is one part. */
   readonly key: string;
-  readonly engine: string;
+  /** How the part was decided. It completes "found by …". */
+  readonly method: string;
   readonly operations: number;
   readonly crashed: number;
-  readonly steps: number;
 }
 
 export type PagePart = PartCommon &
@@ -66,15 +71,15 @@ export type PagePart = PartCommon &
         readonly waysOut: readonly PageWayOut[];
         /** Row of the operation whose answer no order explains. */
         readonly blocked: number;
-        readonly confirmedBy: string | null;
-        readonly isIrreducible: boolean;
-        readonly isExcerpt: boolean;
-        /** True if other values of the object were left out to show the violation. */
-        readonly isProjected: boolean;
+        /** The heading above the core. */
+        readonly title: string;
+        /** Sentences on how the violation was found and cross-checked. */
+        readonly proof: readonly string[];
       }
     | {
         readonly verdict: 'unknown';
         readonly cause: string;
+        readonly progress: string;
         readonly passed: number;
         readonly total: number;
       }

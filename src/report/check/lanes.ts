@@ -30,7 +30,7 @@ export interface Lanes {
 
 interface Bar {
   readonly operation: PageOperation;
-  readonly kind: 'core' | 'blocked' | 'named' | 'around' | 'plain';
+  readonly kind: 'core' | 'blocked' | 'named' | 'around' | 'plain' | 'unused';
 }
 
 /** With more processes than this, processes that do not overlap share a lane. */
@@ -67,7 +67,26 @@ ${bars.map(({ operation, kind }) => {
   return drawBar(operation, kind, { from, to: rightOf(operation), y: topOf(operation) });
 })}
 ${trail(points, momentOf, topOf)}
-</g></svg></div>`;
+</g></svg></div>${legend(bars, points.length > 0)}`;
+}
+
+const meanings: Readonly<Record<Bar['kind'], string>> = {
+  blocked: 'the response that no order can explain',
+  core: 'part of the contradiction',
+  named: 'not part of it, but used in the explanation',
+  around: 'ran at the same time',
+  plain: 'took effect',
+  unused: 'not needed in this order: it failed, or its outcome is unknown',
+};
+
+/** Explains only what the drawing contains. */
+function legend(bars: readonly Bar[], hasPoints: boolean): Html {
+  const keys = Object.entries(meanings).filter(([kind]) => bars.some((bar) => bar.kind === kind));
+  if (bars.some(({ operation }) => operation.end === null))
+    keys.push(['open', 'no response, so it may take effect at any later time, or never']);
+  if (hasPoints) keys.push(['moment', 'the moment at which an operation takes effect']);
+  return html`<p class="legend">${keys.map(([kind, meaning]) => html`<span><i class="bar ${kind}"></i>${meaning}</span>`)}
+<span>Each bar runs from a request to its response. Time goes from left to right, and is not to scale.</span></p>`;
 }
 
 /** Processes by lane. */
@@ -123,7 +142,8 @@ interface Place {
 function drawBar(operation: PageOperation, kind: Bar['kind'], { from, to, y }: Place): Html {
   const isOpen = operation.end === null;
   const title = shortened(operation.text, MAX_TITLE);
-  return html`<g class="bar ${kind}${isOpen ? ' open' : ''}" data-row="${operation.row}"><title>process ${operation.process}: ${title}</title>
+  return html`<g class="bar ${kind}${isOpen ? ' open' : ''}" data-row="${operation.row}"><title>process ${operation.process}: ${title}
+${operation.lines}</title>
 <rect x="${from}" y="${y}" width="${round(to - from)}" height="${BAR}" rx="5"/>
 <text x="${from + PADDING}" y="${y + BAR / 2 + 4}">${labelOf(operation)}</text></g>`;
 }

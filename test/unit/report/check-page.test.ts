@@ -101,7 +101,14 @@ describe('the page about one history', () => {
 
   test('many processes share lanes and never a moment', () => {
     const operations = Array.from({ length: 30 }, (_, row): PageOperation => {
-      return { row, process: row, text: `write ${row}`, start: row * 2, end: row * 2 + 3 };
+      return {
+        row,
+        process: row,
+        lines: '',
+        text: `write ${row}`,
+        start: row * 2,
+        end: row * 2 + 3,
+      };
     });
     const bars = operations.map((operation) => ({ operation, kind: 'plain' }) as const);
     const rects = barsOf(drawLanes({ bars, label: '' }).text);
@@ -140,8 +147,8 @@ describe('the page about one history', () => {
       value: at >> 1,
     }));
     const page = renderCheckPage(inputOf(historyOf(events), register));
-    expect(page).toContain('All 10 parts');
-    expect(page).toContain('4 of 10 parts are drawn');
+    expect(page).toContain('All 10 keys');
+    expect(page).toContain('diagrams for 4 of 10 keys');
   });
 
   test('names the cause where nothing was decided', () => {
@@ -153,7 +160,7 @@ describe('the page about one history', () => {
     const verdict = check(history, register, { engine: 'fast' });
     const input = { title: 'x', verdict, history, model: register, cpuMs: 1 };
     const page = renderCheckPage(checkPageInput(input));
-    expect(page).toContain('No fast path applies: zones: 1 is written twice');
+    expect(page).toContain('does not apply to this history (zones: 1 is written twice)');
     expect(page).toContain('This is not a pass');
   });
 });

@@ -130,7 +130,7 @@ const cases: readonly (readonly [string, string, string, string | undefined])[] 
     'queue',
     'empty although full',
     '0> enqueue 1; 0<; 1> dequeue; 1<; 1> dequeue; 1< 1',
-    'always held one of 1',
+    'the value 1 was in the queue the whole time',
   ],
   [
     'queue',
@@ -145,7 +145,7 @@ const cases: readonly (readonly [string, string, string, string | undefined])[] 
     '0> push 1; 0<; 0> push 2; 0<; 1> pop; 1< 1; 1> pop; 1< 2',
     'the intervals of 1, 2 cross',
   ],
-  ['stack', 'empty although full', '0> push 1; 0<; 1> pop; 1<', 'always held one of 1'],
+  ['stack', 'empty although full', '0> push 1; 0<; 1> pop; 1<', 'the value 1 was in the stack'],
   [
     'priority-queue',
     'least first',
@@ -156,13 +156,13 @@ const cases: readonly (readonly [string, string, string, string | undefined])[] 
     'priority-queue',
     'a greater one first',
     '0> enqueue 3; 0<; 0> enqueue 5; 0<; 1> dequeue; 1< 5',
-    '5 came out although one of 3',
+    '5 came out, although the value 3',
   ],
   [
     'priority-queue',
     'empty although full',
     '0> enqueue 3; 0<; 1> dequeue; 1<',
-    'nothing was found although',
+    'nothing was found, although',
   ],
   [
     'grow-only-set',

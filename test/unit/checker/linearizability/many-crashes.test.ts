@@ -57,9 +57,17 @@ test('an explanation does not blame a read that several unanswered operations ma
   );
   const text = describeVerdict(check(history, counterModel()), history, counterModel());
   expect(text).toContain(
-    'after perhaps add 1, perhaps add 10 (info), read → 11: read → 101 has to be next',
+    'after add 1, perhaps add 10 (info), read → 11: read → 101 has to be next',
   );
   expect(text).not.toContain('read → 11 has to be next');
+});
+
+test('a violation that the second search cannot finish is still called certain', () => {
+  const history = scripted('0> add 1; 0<; 1> read; 1< 1; 1> read; 1< 0');
+  const verdict = check(history, counterModel());
+  // It takes thousands of operations to reach the limit of the second search.
+  verdict.parts[0].violation.explanation.confirmedBy = undefined;
+  expect(describeVerdict(verdict, history, counterModel())).toContain('The violation is certain');
 });
 
 test.each([

@@ -67,7 +67,9 @@ describe('check', () => {
   test('says what it found with its exit code', async () => {
     const passed = await run(good, '--model', 'register');
     expect(passed).toMatchObject({ exitCode: 0, error: '' });
-    expect(passed.text).toContain('linearizable: 3 operations, an order was found (zones)');
+    expect(passed.text).toContain(
+      'linearizable: 3 operations\nUmpire found a valid order by matching each read with the write',
+    );
 
     const failed = await run(bad, '--model', 'cas-register');
     expect(failed.exitCode).toBe(1);
@@ -75,11 +77,41 @@ describe('check', () => {
 
     const open = await run(twice, '--model', 'register', '--engine', 'fast');
     expect(open.exitCode).toBe(2);
-    expect(open.text).toContain('unknown (not-applicable: zones: 1 is written twice)');
+    expect(open.text).toContain('does not apply to this history (zones: 1 is written twice)');
 
     // Options reach the model: with reads of null that say nothing, all is well.
     const options = ['--options', '{"nilReads": "any"}'];
     expect((await run(bad, '--model', 'register', ...options)).exitCode).toBe(0);
+  });
+
+  test('names the lines of the file, and says "perhaps" only without a response', async () => {
+    const counter = file(
+      'counter.ndjson',
+      { process: 'nemesis', type: 'info', f: 'start' },
+      ...[invoke(0, 'add', 1), ok(0, 'add', 1), invoke(1, 'add', 10)],
+      ...[invoke(2, 'read'), ok(2, 'read', 11), invoke(2, 'read'), ok(2, 'read', 1)],
+    );
+    const path = join(folder, 'counter.html');
+    const { text } = await run(counter, '--model', 'counter', '--html', path);
+    expect(text).toContain(
+      'after add 1, perhaps add 10 (info), read → 11: read → 1 has to be next',
+    );
+    expect(text).toContain(`
+  lines 2 and 3  process 0: add 1
+  line 4         process 1: add 10 (info), which may or may not have taken effect
+  lines 5 and 6  process 2: read → 11
+  lines 7 and 8  process 2: read → 1
+`);
+    expect(text).toContain('proved the violation by comparing each response with the lowest');
+    expect(text).toContain('(--model counter-bounds) is weaker, and can miss this bug');
+
+    const page = readFileSync(path, 'utf8');
+    expect(page).toContain('<p class="sentence">1 was returned after 11.</p>');
+    expect(page).toContain('<td>lines 7 and 8</td><td>2</td><td><code>read → 1</code>');
+    expect(page.match(/>perhaps [^<]*/g)).toEqual(['>perhaps add 10 (info)']);
+    const styles = (pattern: RegExp): Set<string> =>
+      new Set(page.match(pattern)?.flatMap((classes) => classes.split(' ')));
+    expect(styles(/(?<=<i class="bar )[^"]*/g)).toEqual(styles(/(?<=<g class="bar )[^"]*/g));
   });
 
   test('ends --json with one line', async () => {
@@ -99,7 +131,7 @@ describe('check', () => {
     expect(text).toContain('bad.html');
     const page = readFileSync(path, 'utf8');
     expect(page).toContain('not linearizable');
-    expect(page).toContain('Why each way out is closed');
+    expect(page).toContain('Every possible order of these operations fails');
     expect(page).toContain('the register holds 1, not null');
     expect(page).not.toMatch(/<script|https?:|@import/);
 
