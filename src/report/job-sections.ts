@@ -21,9 +21,9 @@ export function claimCards(claims: readonly Claim[] = []): Html {
 
 export function toleranceSection({ tolerance }: JobDetails): Html {
   if (tolerance.every(({ cells }) => cells.length === 0)) return html``;
-  return html`<section id="tolerance"><h2>How many servers may be lost?</h2>
-<p class="quiet caption">A filled square: the other servers took a write. A dashed one: they refused to serve. Service ends at
-the line. A red border marks a difference from the model.</p>${staircases(tolerance)}</section>`;
+  return html`<section id="tolerance"><h2>How many servers can fail?</h2>
+<p class="quiet caption">Each square is a number of crashed servers. It is filled if the remaining servers accepted a write, and dashed if
+they refused requests. The vertical line marks the limit, and a red border marks a result that differs from the model.</p>${staircases(tolerance)}</section>`;
 }
 
 export function searchesSection({ searches }: JobDetails): Html {
@@ -37,7 +37,7 @@ export function searchesSection({ searches }: JobDetails): Html {
 export function lockstepSection({ lockstep, modelRuns }: JobDetails): Html {
   if (lockstep === undefined) return html``;
   const runs = modelRuns.filter(({ title }) => title !== undefined);
-  return html`<section id="lockstep"><h2>The models drove the servers ${verdictBadge(lockstep.verdict)}</h2>
+  return html`<section id="lockstep"><h2>Servers compared with the models, step by step ${verdictBadge(lockstep.verdict)}</h2>
 <p class="quiet caption">${lockstep.sentence}</p>${runs.map(
     (run) =>
       html`<details><summary>${runTitle(run)}</summary>${stepTable(run.steps, run.nodes)}</details>`,
@@ -53,7 +53,7 @@ export function modelsSection({ models, modelRuns }: JobDetails): Html {
   return html`<section id="models"><h2>What the models contributed</h2>
 <dl class="facts-list">${models.map(({ model, sentence }) => html`<dt>${model}</dt><dd>${sentence}</dd>`)}</dl>
 <div class="model-runs">${shown.map(modelRun)}</div>
-<p class="quiet">≠ marks a step at which the servers took another way. The checkers of the run judge that way too.</p>${
+<p class="quiet">≠ marks a step at which the servers behaved differently from the model. The checkers still check the whole run.</p>${
     others.length === 0
       ? ''
       : html`<details><summary>${counted(others.length, 'more run')} from models</summary>
@@ -72,7 +72,7 @@ function modelRun(run: ModelRun): Html {
 
 export function timesSection({ times, notes, fullAdds }: JobDetails): Html {
   return html`<section id="times"><h2>Where the time went</h2>
-<p class="quiet caption">The simulation and the real servers run at the same time, and so may several simulated runs.</p>
+<p class="quiet caption">The simulation and the real servers run at the same time, as do several simulated runs, so these times overlap.</p>
 ${[...notes, fullAdds ?? []].flat().map((text) => html`<p>${text}</p>`)}
 <div class="scroll"><table class="compact"><tbody>${times.map(
     ({ lane, part, durationMs }) =>
@@ -81,6 +81,13 @@ ${[...notes, fullAdds ?? []].flat().map((text) => html`<p>${text}</p>`)}
 }
 
 export const jobStyle = `${pictureStyle}
+.masthead nav:not(:empty)::before{content:"The run shown:"}
+.masthead span:has(>#job-links){margin-left:auto}
+.masthead nav{margin-left:0}
+#job-links a{margin-left:10px;color:var(--quiet);text-decoration:none}
+#job-links a:hover{color:var(--accent);text-decoration:underline}
+#job-links,.masthead nav::before{color:var(--ink)}
+.one-run>section>h2::after{content:" (this run only)";color:var(--quiet);font-weight:400}
 .whole-job b{color:var(--tone)}
 .whole-job .icon{vertical-align:-3px}
 .verdict .meaning{overflow-wrap:anywhere}

@@ -43,11 +43,17 @@ export function renderPortfolioReport(input: PortfolioReportInput): string {
   const { focus, rows, job, name } = input;
   return page(
     `${decisiveGroup(input)?.property ?? verdictTitle(input)}: ${name}`,
-    [name, counted(rows.length, 'run'), input.date],
+    [name, counted(rows.length, 'run'), input.date, jobLinks(input)],
     html`${job === undefined ? portfolioBody(input) : jobBody(input, job)}${footer()}`,
     focus,
     coverageStyle + jobStyle,
   );
+}
+
+/** The other links in the page header lead to the one run that the page shows in detail. `jobStyle` labels them accordingly. */
+function jobLinks({ goals }: PortfolioReportInput): Html {
+  return html`<span id="job-links" role="navigation" aria-label="Sections about all runs">Whole job: <a href="#tested">What was tested</a>
+<a href="#runs">Runs</a>${goals.length === 0 ? '' : html` <a href="#all-goals">Goals</a>`}</span>`;
 }
 
 /** Returns undefined if no run has decided the verdict: the runs passed, or something else is worse than their failures. */
@@ -111,7 +117,7 @@ ${job.whyNoContainers === undefined ? '' : folded('Why no containers were used',
       : timelineSection(
           focus,
           undefined,
-          html`<p class="quiet caption">${runSubtitle(focus)}. ${focus.result.sentence}</p>`,
+          html`<p class="quiet caption"><b>One of ${counted(rows.length, 'run')}:</b> ${runSubtitle(focus)}. ${focus.result.sentence}</p>`,
         );
   return html`${triageBanner(input)}${claimCards(claims)}${reasonsInSight(input)}${timeline}${together}
 ${oneRun(focus, (run) => html`${whySection(run)}${runTables(run)}`)}`;
@@ -136,15 +142,15 @@ function portfolioSections(input: PortfolioReportInput): Html {
   ];
   return html`${folded('Notes', formatCount(notes.length), listSection('notes', 'Notes', notes))}
 ${folded('Runs', runTally(rows), runsSection(input))}
-${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(input, 'all-goals'))}
+${folded('Goals of all runs', `${reached} of ${goals.length} reached`, goalsSection(input, 'all-goals'))}
 ${folded('Self-check', `${noticed} of ${selfCheck.length} passed`, selfCheckSection(input))}
-${folded('Run them again', counted(replay.length, 'command'), replaySection(replay))}`;
+${folded('Commands to repeat the runs', counted(replay.length, 'command'), replaySection(replay))}`;
 }
 
 function oneRun(focus: ReportInput | undefined, sections: (run: ReportInput) => Html): Html {
   if (focus === undefined) return html``;
   const { name, sentence } = focus.result;
-  const run = html`<div class="whole"><p>${sentence}</p>${sections(focus)}</div>`;
+  const run = html`<div class="whole one-run"><p>${sentence}</p>${sections(focus)}</div>`;
   return folded('One run in full', name, run, runFacts(focus));
 }
 
@@ -167,7 +173,7 @@ function portfolioFacts(input: PortfolioReportInput): Headline['facts'] {
       'faults verified',
       `${formatCount(faults.filter(hasCounted).length)} of ${formatCount(faults.length)}`,
     ],
-    ['took', formatDuration(input.durationMs * 1e6)],
+    ['duration', formatDuration(input.durationMs * 1e6)],
     ['seed', html`<code>${input.seed}</code>`],
     ['commit', html`<code>${input.commit?.slice(0, 12) ?? 'unknown'}</code>`],
   ];
@@ -181,7 +187,7 @@ function listSection(id: string, title: string, items: readonly string[]): Html 
 
 function selfCheckSection({ selfCheck }: PortfolioReportInput): Html {
   if (selfCheck.length === 0) return html``;
-  return html`<section id="self-check"><h2>Self-check: would this harness notice?</h2>
+  return html`<section id="self-check"><h2>Self-check: does Umpire detect known bugs?</h2>
 <ul class="self-check">${selfCheck.map(
     ({ name, passed, text }) =>
       html`<li><span class="mark-${passed ? 'pass' : 'fail'}">${
@@ -201,7 +207,7 @@ function runsSection({ rows, notInjected }: PortfolioReportInput): Html {
   const notable = ordered.filter(isNotable);
   const others = ordered.filter((row) => !isNotable(row));
   return html`<section id="runs"><h2>Runs</h2>
-${notable.length === 0 ? '' : html`<h3>Worth a look</h3>${runsTable(notable)}`}
+${notable.length === 0 ? '' : html`<h3>Saved runs, runs on real nodes, and runs that did not pass</h3>${runsTable(notable)}`}
 ${
   others.length === 0
     ? ''
@@ -216,7 +222,7 @@ ${runsTable(others.slice(0, OTHERS_MAX))}${
 
 function runsTable(rows: readonly PortfolioRow[]): Html {
   return html`<div class="scroll"><table class="runs"><thead><tr><th>Verdict</th><th>Workload</th>
-<th>Faults</th><th>World</th><th class="number">Operations</th><th class="number">Verified</th>
+<th>Faults</th><th>World</th><th class="number">Operations</th><th class="number">Faults verified</th>
 <th>Seed</th><th>Command and finding</th></tr></thead><tbody>${rows.map(runRow)}</tbody></table></div>`;
 }
 

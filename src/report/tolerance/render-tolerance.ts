@@ -23,7 +23,7 @@ export function renderToleranceReport(input: ToleranceReportInput): string {
     style: pictureStyle,
     body: html`${headline({ verdict, sentence, facts })}
 ${failures.length === 0 ? '' : html`<section><h2>Failures</h2>${triageList(failures)}</section>`}
-<section id="tolerance"><h2>How many servers may be lost?</h2>
+<section id="tolerance"><h2>How many servers can fail?</h2>
 <p>A square is a number of crashed servers: <b>served</b> means that a client wrote, was acknowledged and read
 it back; <b>refused</b> that every living server kept answering that it is not serving, and that the same
 client was served before and again after the heal. The line is where service ends. 2n − 1 servers and 2n

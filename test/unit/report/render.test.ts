@@ -71,6 +71,18 @@ describe('report page', () => {
     expect(runs.indexOf('class="badge violation"')).toBeLessThan(runs.indexOf('more run'));
   });
 
+  it('has a column only for the families of faults that were tested, and names the others', () => {
+    const run = sampleRun({ operations: 40, verdict: 'pass' });
+    const faults = run.result.faults.slice(0, 1);
+    const tested = { ...run.result, faults, nemesis: ['partition-halves', 'kill'] };
+    const checks = [{ ...run.result.checks[0], checker: 'search', layer: 'contract' }];
+    const search = { ...run.result, checks, faults: [], nemesis: ['client-timers'] };
+    const rows = [{ result: tested }, { result: search }];
+    const page = renderPortfolioReport({ ...samplePortfolio(run), rows });
+    expect(page.match(/(?<=<th scope="col"><span>)[^<]*/g)).toEqual(['partition']);
+    expect(page).toContain('Planned, but without a verified fault: crash</p>');
+  });
+
   it('lists each property with its command and runs, and folds what is unrelated', () => {
     const input = samplePortfolio(sampleRun({ operations: 40 }));
     const shrunk = {
