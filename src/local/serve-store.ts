@@ -4,7 +4,7 @@
  * and only files of stored runs. Every page forbids itself to load anything from anywhere else.
  */
 
-import { createReadStream, existsSync, realpathSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import {
   createServer,
   type IncomingMessage,
@@ -24,11 +24,13 @@ import {
   type ComparedRun,
   comparePage,
   filterOf,
+  listLink,
   listPage,
   PAGE_POLICY,
   page,
   Store,
   type StoreEntry,
+  withListLink,
 } from '../report/store-page/index.ts';
 import { whyFromWebPage } from '../server/runtime/net/web-pages.ts';
 
@@ -103,7 +105,7 @@ function answer(
     return;
   }
   if (request.method !== 'GET' && request.method !== 'HEAD') {
-    sendMessage(response, 405, 'Only GET is answered here.');
+    sendMessage(response, 405, 'This server accepts only GET and HEAD requests.');
     return;
   }
   const url = new URL(request.url ?? '/', `http://${LOOPBACK}`);
@@ -127,15 +129,15 @@ function compare(
   const runs = store.read().filter(({ isRun, path }) => isRun && asked.has(path));
   const [b, a] = runs;
   if (a === undefined || b === undefined || runs.length > 2) {
-    sendMessage(response, 404, `Tick two runs of this store to compare them, not ${runs.length}.`);
+    sendMessage(response, 404, `Select exactly two runs to compare. You selected ${runs.length}.`);
   } else sendPage(response, 200, comparePage(readRun(root, a), readRun(root, b)));
 }
 
-function readRun(root: string, { path }: StoreEntry): ComparedRun {
+function readRun(root: string, { path, original }: StoreEntry): ComparedRun {
   const directory = new RunDirectory(join(root, path));
   // The version of the recording is that of its history.
   if (existsSync(directory.file('recording.json'))) readMetadata(directory);
-  return { path, result: directory.readResult(), history: directory.readHistory() };
+  return { path, original, result: directory.readResult(), history: directory.readHistory() };
 }
 
 /** Only files that stand in the store, wherever links lead, and only of kinds that runs have. */
@@ -147,8 +149,12 @@ function sendFile(root: string, encoded: string, response: ServerResponse): void
     sendMessage(response, 404, 'There is no such file in this store.');
     return;
   }
-  const policy = extname(path) === '.html' ? REPORT_POLICY : PAGE_POLICY;
-  response.writeHead(200, headers(type, policy));
+  if (extname(path) === '.html') {
+    const report = withListLink(readFileSync(path, 'utf8'));
+    response.writeHead(200, headers(type, REPORT_POLICY)).end(report);
+    return;
+  }
+  response.writeHead(200, headers(type, PAGE_POLICY));
   createReadStream(path)
     .on('error', () => response.destroy())
     .pipe(response);
@@ -181,8 +187,8 @@ function sendPage(response: ServerResponse, status: number, text: string): void 
 }
 
 function sendMessage(response: ServerResponse, status: number, sentence: string): void {
-  const body = html`<section><p>${sentence}</p><p><a href="/">To the store</a></p></section>`;
-  sendPage(response, status, page('Umpire', ['store'], body));
+  const body = html`<section><p>${sentence}</p><p>${listLink}</p></section>`;
+  sendPage(response, status, page('Umpire', ['stored runs'], body));
 }
 
 function fail(response: ServerResponse, error: unknown): void {

@@ -7,8 +7,8 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RunDirectory } from '../../src/harness/store/store.ts';
 import { type StoreServer, serveStore } from '../../src/local/serve-store.ts';
-import { writeRunReports } from '../../src/report/index.ts';
-import { sampleRun } from '../unit/report/sample-run.ts';
+import { writePortfolioReports, writeRunReports } from '../../src/report/index.ts';
+import { samplePortfolio, sampleRun } from '../unit/report/sample-run.ts';
 import { chromiumPath, explainSkip, follow, launch } from './chromium.ts';
 
 explainSkip();
@@ -28,12 +28,28 @@ function store(path: string, options: Parameters<typeof sampleRun>[0], seed: str
   writeRunReports(directory.path, { ...input, result });
 }
 
+/** Shrinking has kept only the second fault. */
+function storeShrunk(original: string): void {
+  const input = sampleRun({ operations: 40 });
+  const faults = input.result.faults.slice(1, 2);
+  const result = { ...input.result, faults, seed: 'aaaa', date: '2026-01-01T00:01:00.000Z' };
+  const directory = new RunDirectory(join(root, original, 'shrunk'));
+  directory.writeEvidence(input);
+  directory.writeResult(result);
+  writeRunReports(directory.path, { ...input, result });
+}
+
 beforeAll(async () => {
   store('simulation-register/2026-01-01T000000.000', { operations: 200 }, 'aaaa');
   store('simulation-register/2026-01-02T000000.000', { operations: 400, verdict: 'pass' }, 'bbbb');
+  storeShrunk('simulation-register/2026-01-01T000000.000');
   const portfolio = new RunDirectory(join(root, 'default/2026-01-03T000000.000'));
   const many = { v: 1, name: 'portfolio', verdict: 'pass', sentence: 'Nothing wrong <in> 9 runs.' };
   portfolio.write('result.json', JSON.stringify({ ...many, date: '2026-01-03T00:00:00.000Z' }));
+  writePortfolioReports(
+    portfolio.path,
+    samplePortfolio(sampleRun({ operations: 20, verdict: 'pass' })),
+  );
   store('default/2026-01-03T000000.000/runs/inside', { operations: 20, verdict: 'pass' }, 'cccc');
   const dead = new RunDirectory(join(root, 'process-lock/2026-01-04T000000.000'));
   dead.write('plan.json', '{}');
@@ -80,14 +96,14 @@ describe('the server of the store', () => {
       expect(text).toContain(words);
     }
     expect(text).toContain('Nothing wrong &lt;in&gt; 9 runs.');
-    expect(text).toContain('4 entries of 5');
+    expect(text).toContain('4 of 6 results');
   });
 
   it('filters by words and by exact values', async () => {
-    expect((await get('/?q=BBBB')).text).toContain('1 entry of 5');
+    expect((await get('/?q=BBBB')).text).toContain('1 of 6 results');
     // A filter also finds the runs of a portfolio.
-    expect((await get('/?q=cccc')).text).toContain('1 entry of 5');
-    expect((await get('/?verdict=violation')).text).toContain('1 entry of 5');
+    expect((await get('/?q=cccc')).text).toContain('1 of 6 results');
+    expect((await get('/?verdict=violation')).text).toContain('2 of 6 results');
     expect((await get('/?verdict=unfinished')).text).toContain('process-lock');
     expect((await get('/?q=bbbb&verdict=violation')).text).toContain('Nothing matches');
   });
@@ -136,7 +152,10 @@ describe('the server of the store', () => {
     expect(text).toMatch(/<tr class=""><th scope="row">world<\/th>/);
     expect(text).toMatch(/(read|write) p99/);
     const one = await get(`/compare?run=${a}`);
-    expect([one.status, one.text]).toEqual([404, expect.stringContaining('Tick two runs')]);
+    expect([one.status, one.text]).toEqual([
+      404,
+      expect.stringContaining('Select exactly two runs'),
+    ]);
   });
 });
 
@@ -167,10 +186,10 @@ describe.skipIf(chromiumPath === undefined)('the store in a browser', () => {
       await view.goto(server.url);
       const boxes = async (selector: string) =>
         Promise.all((await view.locator(selector).all()).map((one) => one.boundingBox()));
-      // Each run takes one line; a phone has a second one for its facts.
-      for (const box of await boxes('.store tbody tr')) {
-        expect(box?.height).toBeLessThan(width === 400 ? 75 : 40);
-      }
+      const isCut = (finding: Element): boolean =>
+        finding.scrollHeight > finding.clientHeight || finding.scrollWidth > finding.clientWidth;
+      for (const finding of await view.locator('.finding').all())
+        expect(await finding.evaluate(isCut)).toBe(false);
       // The newest result is at the right end of the strip.
       const ends = (await boxes('#strip li')).map((box) => (box?.x ?? 0) + (box?.width ?? 0));
       expect(ends).toHaveLength(4);
@@ -181,15 +200,15 @@ describe.skipIf(chromiumPath === undefined)('the store in a browser', () => {
       await view.fill('input[name=q]', 'bbbb');
       await view.selectOption('select[name=verdict]', 'pass');
       await follow(view, 'text=Filter');
-      expect(await view.locator('#count').textContent()).toContain('1 entry of 5');
+      expect(await view.locator('#count').textContent()).toContain('1 of 6 results');
       await follow(view, 'text=Clear');
       await view.fill('input[name=q]', 'register');
       await follow(view, 'text=Filter');
-      await view.check('input[name=run] >> nth=-1');
-      await view.check('input[name=run] >> nth=-2');
+      await view.check('input[value$="01-01T000000.000"]');
+      await view.check('input[value$="01-02T000000.000"]');
       await follow(view, 'text=Compare two runs');
       expect(await view.locator('tr.differs').count()).toBeGreaterThan(2);
-      await follow(view, 'text=register-aaaa');
+      await follow(view, 'text=simulation-register/2026-01-01T000000.000');
       await view.waitForSelector('html[data-ready]');
       expect(await view.locator('.kind b').textContent()).toBe('Violation');
       expect(complaints).toEqual([]);
@@ -197,4 +216,39 @@ describe.skipIf(chromiumPath === undefined)('the store in a browser', () => {
       await context.close();
     });
   }
+
+  it('goes from a run to its shrunk form, compares the two, and returns to the list', async () => {
+    const view = await browser.newPage();
+    await view.goto(server.url);
+    await follow(view, 'p:has-text("Shrunk to") >> text=/shrunk$/');
+    await follow(view, 'text=All runs');
+    expect(view.url()).toBe(server.url);
+    await follow(view, 'p:has-text("Shrunk to") >> text=compare');
+    expect(await view.locator('#summary li').allTextContents()).toEqual([
+      'Both runs have the same verdict: Violation.',
+      'B is a shrunk version of A.',
+      'A has 3 faults, and B has 1. In both runs: f2 (kill-all).',
+      'A has 200 operations, and B has 40.',
+      'Checkers whose result differs: none.',
+    ]);
+    const cells = (name: string) =>
+      view.locator(`tr:has(th:text-is("${name}")) td`).allTextContents();
+    const kept = expect.stringContaining('on nodes 1, 2, 3');
+    expect(await cells('f2 (kill-all)')).toEqual([kept, kept]);
+    expect((await cells('f1 (partition-halves)'))[1]).toBe('not in this run');
+    expect(await view.locator('tr.differs th').allTextContents()).toContain('write');
+    await view.close();
+  });
+
+  it('separates the links to a whole job from those to one of its runs', async () => {
+    const view = await browser.newPage();
+    await view.goto(server.url);
+    await follow(view, 'text=default/2026-01-03T000000.000');
+    await view.click('#job-links >> text=Goals');
+    await view.waitForSelector(
+      'details[open]:has-text("Goals of all runs") >> text=leader changed',
+    );
+    expect(await view.locator('.masthead nav').ariaSnapshot()).toContain('The run shown:');
+    await view.close();
+  });
 });

@@ -37,7 +37,9 @@ test('a double charge repeats exactly, shrinks to one fault, and names its serve
   ])
     expect(replayed.output).toContain(text);
 
+  const { planHash } = run.readResult();
   await runUmpire(folder, ['shrink', 'store/latest', '--budget', '40s']);
+  expect(run.readResult().shrunkFrom).toBe(planHash);
   expect(run.readPlan().faults.map(({ kind }) => kind)).toEqual(['db-lose-reply']);
 });
 

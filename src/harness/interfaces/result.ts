@@ -101,6 +101,8 @@ export interface RunResult {
   readonly planHash: string;
   /** Present if the plan has paths that differ between hosts or runs. This is its hash without them. */
   readonly portableHash?: string;
+  /** In a result of `umpire shrink`: the hash of the plan that was shrunk. */
+  readonly shrunkFrom?: string;
   readonly traceHash: string | null;
   readonly commit: string | null;
   /** The code that made the run; see `umpireVersion`. It is added when the result is stored. Null: unknown. */

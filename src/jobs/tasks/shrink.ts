@@ -7,6 +7,7 @@ import { isBuilt } from '../../build/installation.ts';
 import { ExitCode } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import { isTimed, type Plan } from '../../harness/plan/plan.ts';
+import { planHash } from '../../harness/plan/plan-hash.ts';
 import { narrow, withFaults } from '../../harness/shrink/narrow.ts';
 import { signatureOf } from '../../harness/shrink/shrink.ts';
 import { createRunDirectory, RunDirectory } from '../../harness/store/store.ts';
@@ -78,13 +79,13 @@ export async function shrink(
     run.result.faults.length >= first.result.faults.length
   )
     context.progress.line('no fault could be left out in that time: raise --budget');
-  const { result } = run;
+  const result = { ...run.result, shrunkFrom: earlier?.planHash ?? planHash(plan) };
   const directory = createRunDirectory(
     context.out,
     `shrink-${basename(resolve(path))}`,
     Date.now(),
   );
-  const summary = summarizeRun(directory, run, context);
+  const summary = summarizeRun(directory, { ...run, result }, context);
   if (plan.file !== undefined && plan.running === undefined && result.verdict === 'violation') {
     const kept = shrunk.regression ?? (await regressionOfSimulated(plan, shrunk, context));
     return { ...summary, regressionTest: saveRegression(directory, plan.file, kept) };

@@ -1,6 +1,6 @@
-/** Two runs side by side: what differs is marked. */
+/** Compares two runs: a summary, and then tables in which the rows that differ are highlighted. */
 
-import { formatCount } from '../../base/counted.ts';
+import { counted, formatCount } from '../../base/counted.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import { availability } from '../../harness/facts/answered.ts';
 import { factsOf } from '../../harness/facts/facts.ts';
@@ -8,12 +8,15 @@ import type { FaultRecord, RunResult } from '../../harness/interfaces/result.ts'
 import { formatDuration, formatShare, formatTime } from '../format.ts';
 import { type Html, html } from '../html.ts';
 import { missingStep } from '../junit.ts';
-import { verdictBadge } from '../verdict-badge.ts';
+import { countOperations } from '../render.ts';
+import { verdictBadge, verdictWord } from '../verdict-badge.ts';
 import { type Latency, latenciesOf } from './latency.ts';
-import { page } from './page.ts';
+import { listLink, page, reportLink } from './page.ts';
 
 export interface ComparedRun {
   readonly path: string;
+  /** For a shrunk run: the path of the original run. */
+  readonly original?: string | undefined;
   readonly result: RunResult;
   readonly history: readonly HistoryEntry[];
 }
@@ -22,21 +25,58 @@ type Cell = Html | string;
 
 export function comparePage(a: ComparedRun, b: ComparedRun): string {
   const sections: readonly (readonly [string, Html])[] = [
-    ['Verdict', facts(a, b)],
-    ['Checkers', checkers(a.result, b.result)],
+    ['Verdict and settings', facts(a, b)],
     ['Faults', faults(a.result, b.result)],
-    ['Goals', goals(a.result, b.result)],
     ['Operations', operations(a, b)],
-    ['Latency of operations that ended ok', latencies(a, b)],
+    ['Checkers', pair(checkerRows(a.result, b.result))],
+    ['Goals', goals(a.result, b.result)],
+    ['Latency of successful operations', latencies(a, b)],
   ];
   return page(
-    'Umpire: two runs',
-    ['two runs', html`<a href="/">back to the store</a>`],
-    html`${sections.map(
+    'Umpire: comparison of two runs',
+    ['comparison of two runs', listLink],
+    html`${summary(a, b)}${sections.map(
       ([title, body]) =>
         html`<section><h2>${title}</h2><div class="scroll">${body}</div></section>`,
     )}`,
   );
+}
+
+function summary(a: ComparedRun, b: ComparedRun): Html {
+  const [one, other] = [a.result, b.result];
+  const changed = checkerRows(one, other)
+    .filter(differs)
+    .map(({ name }) => `"${name}"`);
+  const shared = matchFaults(one, other)
+    .filter(isInBoth)
+    .map(({ name }) => name);
+  const sentences = [
+    one.verdict === other.verdict
+      ? `Both runs have the same verdict: ${verdictWord[one.verdict]}.`
+      : `The verdicts differ: ${verdictWord[one.verdict]} in A, and ${verdictWord[other.verdict]} in B.`,
+    relation(a, b),
+    `A has ${counted(one.faults.length, 'fault')}, and B has ${formatCount(other.faults.length)}. ` +
+      `In both runs: ${firstOf(shared)}.`,
+    `A has ${counted(countOperations(one), 'operation')}, and B has ${formatCount(countOperations(other))}.`,
+    `Checkers whose result differs: ${firstOf(changed)}.`,
+  ];
+  return html`<section id="summary"><h2>Summary</h2><p><b>A</b> is ${reportLink(a.path)}</p><p><b>B</b> is ${reportLink(b.path)}</p>
+<ul>${sentences.map((sentence) => html`<li>${sentence}</li>`)}</ul>
+<p class="quiet">In the tables below, ≠ marks the rows that differ. A checker is marked only if its verdict differs, and a latency or
+a run time only if one value is more than twice the other.</p></section>`;
+}
+
+function relation(a: ComparedRun, b: ComparedRun): string {
+  if (b.original === a.path) return 'B is a shrunk version of A.';
+  if (a.result.planHash === b.result.planHash) return 'Both runs have the same plan.';
+  return `The runs have different plans${a.result.seed === b.result.seed ? ', but the same seed' : ' and seeds'}.`;
+}
+
+const NAMED_MAX = 5;
+
+function firstOf(names: readonly string[]): string {
+  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '';
+  return names.length === 0 ? 'none' : names.slice(0, NAMED_MAX).join(', ') + more;
 }
 
 interface Row {
@@ -46,16 +86,20 @@ interface Row {
   readonly keys?: readonly [string, string];
 }
 
+function differs({ cells, keys }: Row): boolean {
+  const [one, other] = keys ?? cells.map(textOf);
+  return one !== other;
+}
+
 function pair(rows: readonly Row[]): Html {
   if (rows.length === 0) return html`<p class="quiet">None in either run.</p>`;
   return html`<table class="pair"><thead><tr><th></th><td>A</td><td>B</td></tr></thead><tbody>${rows.map(
-    ({ name, cells, keys }) => {
-      const [one, other] = keys ?? cells.map(textOf);
-      return html`<tr class="${one === other ? '' : 'differs'}"><th scope="row">${name}</th>
-<td>${cells[0]}</td><td>${cells[1]}</td></tr>`;
-    },
+    (row) => html`<tr class="${differs(row) ? 'differs' : ''}"><th scope="row">${row.name}</th>
+<td>${row.cells[0]}</td><td>${row.cells[1]}</td></tr>`,
   )}</tbody></table>`;
 }
+
+const ABSENT = html`<span class="quiet">not in this run</span>`;
 
 const textOf = (cell: Cell): string => (typeof cell === 'string' ? cell : cell.text);
 
@@ -64,23 +108,20 @@ function facts(a: ComparedRun, b: ComparedRun): Html {
     name,
     cells: [of(a), of(b)],
   });
-  const link = ({ path, result }: ComparedRun): Html =>
-    html`<a href="/run/${path.split('/').map(encodeURIComponent).join('/')}/report.html">${result.name}</a>`;
   return pair([
-    { ...row('run', link), keys: ['', ''] },
     row('verdict', ({ result }) => verdictBadge(result.verdict)),
     // The sentence of a pass contains counts, which always differ. So do not compare them.
     { ...row('finding', ({ result }) => result.sentence), keys: [findingOf(a), findingOf(b)] },
     row('world', ({ result }) => result.world),
     row('workload', ({ result }) => result.workload),
-    row('nemesis', ({ result }) => result.nemesis.join(', ')),
-    row('servers', ({ result }) => String(result.nodes)),
+    row('planned faults', ({ result }) => result.nemesis.join(', ')),
+    row('nodes', ({ result }) => String(result.nodes)),
     row('seed', ({ result }) => result.seed),
-    row('plan', ({ result }) => result.planHash.slice(0, 16)),
-    row('trace', ({ result }) => result.traceHash?.slice(0, 16) ?? 'only in simulation'),
+    row('plan hash', ({ result }) => result.planHash.slice(0, 16)),
+    row('trace hash', ({ result }) => result.traceHash?.slice(0, 16) ?? 'only in simulation'),
     row('commit', ({ result }) => result.commit ?? 'unknown'),
     {
-      ...row('took', ({ result }) => formatDuration(result.durationMs * 1e6)),
+      ...row('run time', ({ result }) => formatDuration(result.durationMs * 1e6)),
       keys: ['', isTwice(a.result.durationMs, b.result.durationMs) ? 'far' : ''],
     },
   ]);
@@ -95,7 +136,7 @@ function union(a: readonly string[], b: readonly string[]): string[] {
   return [...new Set([...a, ...b])];
 }
 
-function checkers(a: RunResult, b: RunResult): Html {
+function checkerRows(a: RunResult, b: RunResult): Row[] {
   const names = union(
     a.checks.map(({ checker }) => checker),
     b.checks.map(({ checker }) => checker),
@@ -105,38 +146,54 @@ function checkers(a: RunResult, b: RunResult): Html {
   const cell = (result: RunResult, name: string): Cell => {
     const check = find(result, name);
     return check === undefined
-      ? '—'
+      ? ABSENT
       : html`${verdictBadge(check.verdict)}<br><span class="quiet">${check.summary}</span>`;
   };
-  return pair(
-    names.map((name) => ({
-      name,
-      cells: [cell(a, name), cell(b, name)],
-      keys: [find(a, name)?.verdict ?? '', find(b, name)?.verdict ?? ''],
-    })),
-  );
+  return names.map((name) => ({
+    name,
+    cells: [cell(a, name), cell(b, name)],
+    keys: [find(a, name)?.verdict ?? '', find(b, name)?.verdict ?? ''],
+  }));
+}
+
+interface MatchedFault {
+  readonly name: string;
+  readonly inA: FaultRecord | undefined;
+  readonly inB: FaultRecord | undefined;
+}
+
+const isInBoth = ({ inA, inB }: MatchedFault): boolean => inA !== undefined && inB !== undefined;
+
+/**
+ * A fault keeps its id when a plan is replayed or shrunk. Unrelated plans use the same ids for other faults, so the kind must match
+ * too. The faults that both runs have come first.
+ */
+function matchFaults(a: RunResult, b: RunResult): MatchedFault[] {
+  const nameOf = ({ id, kind }: FaultRecord): string => `${id} (${kind})`;
+  const ofA = Map.groupBy(a.faults, nameOf);
+  const ofB = Map.groupBy(b.faults, nameOf);
+  const matched = union([...ofA.keys()], [...ofB.keys()]).flatMap((name) => {
+    const [inA = [], inB = []] = [ofA.get(name), ofB.get(name)];
+    const length = Math.max(inA.length, inB.length);
+    return Array.from({ length }, (_, turn) => ({ name, inA: inA[turn], inB: inB[turn] }));
+  });
+  return matched.sort((one, other) => Number(isInBoth(other)) - Number(isInBoth(one)));
 }
 
 function faults(a: RunResult, b: RunResult): Html {
-  const longest = Math.max(a.faults.length, b.faults.length);
   const cell = (fault: FaultRecord | undefined): Cell => {
-    if (fault === undefined) return '—';
-    const missing = missingStep(fault);
+    if (fault === undefined) return ABSENT;
+    const { nodes, requested, applied, healed, overlappedOperations } = fault;
+    const where =
+      nodes.length === 0 ? '' : `on ${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')} `;
     const held =
-      fault.applied === undefined || fault.healed === undefined
+      applied === undefined || healed === undefined
         ? ''
-        : `, held ${formatDuration(fault.healed - fault.applied)}`;
-    return html`<b>${fault.kind}</b> of ${fault.nodes.join(', ') || '—'} at ${formatTime(fault.requested)}${held};
-${formatCount(fault.overlappedOperations)} operations; ${missing ?? 'verified, healed'}`;
+        : ` for ${formatDuration(healed - applied)}`;
+    return `${where}at ${formatTime(requested)}${held}; overlapped ${counted(overlappedOperations, 'operation')}; ${missingStep(fault) ?? 'verified and healed'}`;
   };
-  const key = (fault: FaultRecord | undefined): string =>
-    fault === undefined ? '' : `${fault.kind} ${fault.nodes.join(' ')} ${missingStep(fault) ?? ''}`;
   return pair(
-    Array.from({ length: longest }, (_, index) => ({
-      name: a.faults[index]?.id ?? b.faults[index]?.id ?? '',
-      cells: [cell(a.faults[index]), cell(b.faults[index])],
-      keys: [key(a.faults[index]), key(b.faults[index])],
-    })),
+    matchFaults(a, b).map(({ name, inA, inB }) => ({ name, cells: [cell(inA), cell(inB)] })),
   );
 }
 
@@ -145,36 +202,31 @@ function goals(a: RunResult, b: RunResult): Html {
     a.goals.map(({ name }) => name),
     b.goals.map(({ name }) => name),
   );
-  const count = (result: RunResult, name: string): number | undefined =>
-    result.goals.find((goal) => goal.name === name)?.count;
-  const words = (found: number | undefined): string =>
-    found === undefined ? '—' : found === 0 ? 'not reached' : formatCount(found);
-  const key = (found: number | undefined): string => (found === undefined ? '' : `${found > 0}`);
-  return pair(
-    names.map((name) => {
-      const [one, other] = [count(a, name), count(b, name)];
-      return { name, cells: [words(one), words(other)], keys: [key(one), key(other)] };
-    }),
-  );
+  const cell = (result: RunResult, name: string): Cell => {
+    const count = result.goals.find((goal) => goal.name === name)?.count;
+    if (count === undefined) return ABSENT;
+    return count === 0 ? 'not reached' : `reached ${counted(count, 'time')}`;
+  };
+  return pair(names.map((name) => ({ name, cells: [cell(a, name), cell(b, name)] })));
 }
 
 function operations(a: ComparedRun, b: ComparedRun): Html {
   const names = union(Object.keys(a.result.counts), Object.keys(b.result.counts));
-  const cell = ({ result }: ComparedRun, name: string): string => {
+  const cell = ({ result }: ComparedRun, name: string): Cell => {
     const counts = result.counts[name];
     return counts === undefined
-      ? '—'
+      ? ABSENT
       : `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`;
   };
   const served = ({ history }: ComparedRun): string => {
     const { share, longestGapNs } = availability(factsOf({ history }).operations);
     return share === null
       ? '—'
-      : `${formatShare(share)} answered, longest gap ${formatDuration(longestGapNs)}`;
+      : `${formatShare(share)} of requests got a response; longest gap ${formatDuration(longestGapNs)}`;
   };
   return pair([
-    ...names.map((name): Row => ({ name, cells: [cell(a, name), cell(b, name)], keys: ['', ''] })),
-    { name: 'availability', cells: [served(a), served(b)], keys: ['', ''] },
+    ...names.map((name): Row => ({ name, cells: [cell(a, name), cell(b, name)] })),
+    { name: 'availability', cells: [served(a), served(b)] },
   ]);
 }
 

@@ -27,12 +27,20 @@ export interface StoreEntry {
   readonly worlds: readonly string[];
   readonly systems: readonly string[];
   readonly workloads: readonly string[];
+  /** For a single run: the kinds of faults that it injected, which may be fewer than it planned. */
   readonly faults: readonly string[];
   readonly nodes: number | undefined;
   readonly seed: string;
   /** ISO. */
   readonly date: string;
   readonly durationMs: number | undefined;
+  /** For a job: the number of its runs. */
+  readonly runs?: number;
+  /** For a shrunk run: the path of the original run, or of the job that shrank one of its runs. */
+  readonly original?: string | undefined;
+  readonly planHash?: string;
+  /** For a result of `umpire shrink`: the hash of the original plan. */
+  readonly shrunkFrom?: string;
   /** A single run, which can be compared with another. */
   readonly isRun: boolean;
   readonly hasReport: boolean;
@@ -43,8 +51,8 @@ export interface StoreEntry {
  * directory.
  */
 const MAX_DEPTH = 6;
-/** Subdirectories of a run. They contain no runs. */
-const inner = new Set(['events', 'servers']);
+/** Subdirectories of a run that contain no runs. `regression` has only the plan and the expected result of a regression test. */
+const inner = new Set(['events', 'servers', 'nodes', 'regression']);
 
 type Result = Readonly<Record<string, unknown>>;
 
@@ -62,7 +70,8 @@ export class Store {
     if (statSync(this.#root, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
     const entries: StoreEntry[] = [];
     this.#visit('', undefined, 0, entries);
-    return entries.sort((a, b) => (a.date === b.date ? order(a, b) : a.date < b.date ? 1 : -1));
+    entries.sort((a, b) => (a.date === b.date ? order(a, b) : a.date < b.date ? 1 : -1));
+    return entries.map((entry) => ({ ...entry, original: originalOf(entry, entries) }));
   }
 
   #visit(path: string, partOf: string | undefined, depth: number, entries: StoreEntry[]): void {
@@ -74,7 +83,7 @@ export class Store {
     if (depth === MAX_DEPTH) return;
     for (const item of items) {
       // Links are skipped, because `latest` points to a run that is listed already.
-      if (!item.isDirectory() || inner.has(item.name)) continue;
+      if (!item.isDirectory() || (isEntry && inner.has(item.name))) continue;
       const below = path === '' ? item.name : `${path}/${item.name}`;
       this.#visit(below, partOf ?? (isEntry ? path : undefined), depth + 1, entries);
     }
@@ -105,6 +114,19 @@ function order(a: StoreEntry, b: StoreEntry): number {
   return a.path < b.path ? -1 : 1;
 }
 
+/**
+ * A run or job that shrinks its own failures stores them in its `shrunk` folder. `umpire shrink` stores its result separately, so
+ * its original is the last earlier failure of the same plan. `all` has the newest entry first.
+ */
+function originalOf(entry: StoreEntry, all: readonly StoreEntry[]): string | undefined {
+  const { path, partOf, shrunkFrom, date, isRun } = entry;
+  if (!isRun) return undefined;
+  if (partOf !== undefined && `${path}/`.startsWith(`${partOf}/shrunk/`)) return partOf;
+  if (shrunkFrom === undefined) return undefined;
+  const failures = all.filter((other) => other.isRun && other.verdict === 'violation');
+  return failures.find((other) => other.planHash === shrunkFrom && other.date < date)?.path;
+}
+
 /** The facts that `result.json` has. */
 type ResultFacts = Omit<StoreEntry, 'path' | 'partOf' | 'isRun' | 'hasReport'>;
 
@@ -115,6 +137,9 @@ function factsOf(result: Result): ResultFacts {
   ];
   const isBrokenRun = result.verdict === 'harness-error' && result.planHash !== undefined;
   const [cause] = isBrokenRun && Array.isArray(result.reasons) ? result.reasons : [];
+  const injected = Array.isArray(result.faults)
+    ? [...new Set(result.faults.map((fault: Result) => text(fault.kind)))]
+    : undefined;
   return {
     name: text(result.name),
     verdict: verdictOf(result.verdict),
@@ -124,7 +149,10 @@ function factsOf(result: Result): ResultFacts {
     worlds: all('world'),
     systems: all('system'),
     workloads: all('workload'),
-    faults: all('nemesis').filter((name) => name !== 'none'),
+    faults: injected ?? all('nemesis').filter((name) => name !== 'none'),
+    ...(runs.length > 0 && { runs: runs.length }),
+    ...(typeof result.planHash === 'string' && { planHash: result.planHash }),
+    ...(typeof result.shrunkFrom === 'string' && { shrunkFrom: result.shrunkFrom }),
     nodes: typeof result.nodes === 'number' ? result.nodes : undefined,
     seed: text(result.seed),
     date: text(result.date),
@@ -134,7 +162,11 @@ function factsOf(result: Result): ResultFacts {
 
 function unfinished(modified: Date): ResultFacts {
   return {
-    ...{ name: '', verdict: undefined, sentence: 'The run did not come to its end.' },
+    ...{
+      name: '',
+      verdict: undefined,
+      sentence: 'The run is still in progress, or it was stopped before it had a result.',
+    },
     ...{ plantedBugs: [], worlds: [], systems: [], workloads: [], faults: [] },
     ...{ nodes: undefined, seed: '', date: modified.toISOString(), durationMs: undefined },
   };

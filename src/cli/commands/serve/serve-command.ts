@@ -13,7 +13,7 @@ export async function serveCommand(options: ServeOptions, shell: Shell): Promise
   const port = parseCount(options.port, '--port', 0, 65_535);
   const root = resolve(shell.options.out);
   const server = await serveStore(root, port);
-  shell.print(`${shownPath(root)} is shown at ${server.url} until Ctrl-C.`);
+  shell.print(`Serving ${shownPath(root)} at ${server.url} (press Ctrl-C to stop)`);
   shell.printJson({ url: server.url });
   await new Promise<void>((interrupted) => {
     if (shell.signal.aborted) interrupted();
