@@ -1,8 +1,12 @@
 /**
- * The fragment of a link that replays a match exactly. It has the options, the acts, the time to which the match was
- * played, and its trace hash at that time, which a replay must reach too.
+ * The fragments of the playground's links. The link of a match has its options, its acts, the time to which it was
+ * played, and its trace hash at that time, which a replay must reach too:
  *
- *   #build=1f2e3d4c&nodes=5&seed=5eed&bug=half-is-enough&until=23412345&hash=33ca…&acts=8400000.kill.5_9000000.cut.4-5
+ *   #build=1f2e3d4c&nodes=5&seed=5eed&bug=half-is-enough&until=23412345&acts=8400000.kill.5_9000000.cut.4-5&hash=33ca…
+ *
+ * The page puts `guess`, `at` and `scene` in front of these fields. A scene of a model has only those three, and
+ * `#ID` opens a scene at its question. The hash or the scene comes last, so that a truncated link is never valid.
+ * Links of 0.4.0 and earlier end with the acts.
  */
 import { type Act, type Deed, type MatchOptions, works } from './acts.ts';
 
@@ -14,6 +18,15 @@ export interface SharedMatch {
   readonly hash: string;
   /** Identifies the sources of the page that made the link. */
   readonly build: string;
+}
+
+/** What the page showed when its link was copied. */
+export interface SharedView {
+  readonly scene?: string | undefined;
+  readonly guess?: number | undefined;
+  /** The time that was shown, in microseconds, or the step of a model. */
+  readonly at?: number | undefined;
+  readonly match?: SharedMatch | undefined;
 }
 
 export const NODES_MIN = 3;
@@ -46,10 +59,35 @@ export function formatLink({ options, bug, acts, untilUs, hash, build }: SharedM
     ...(options.work === undefined ? {} : { work: options.work }),
     ...(bug === undefined ? {} : { bug }),
     until: `${untilUs}`,
-    hash,
     acts: acts.map(formatAct).join('_'),
+    hash,
   });
   return `#${values}`;
+}
+
+export function formatView({ guess, at, scene, match }: SharedView): string {
+  const fields = Object.entries({ guess, at, scene })
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${value}`);
+  if (match !== undefined) fields.push(formatLink(match).slice(1));
+  return `#${fields.join('&')}`;
+}
+
+/** Returns undefined if a field is invalid. The caller checks that the scene exists. */
+export function parseView(fragment: string): SharedView | undefined {
+  if (!fragment.includes('=')) return { scene: fragment.slice(1) };
+  const values = new URLSearchParams(fragment.slice(1));
+  const guess = values.get('guess');
+  const at = values.get('at');
+  const match = parseLink(fragment);
+  if (!/^[0-2]$/.test(guess ?? '0') || !/^\d{1,9}$/.test(at ?? '0')) return undefined;
+  if (match !== undefined && Number(at) > match.untilUs) return undefined;
+  return {
+    scene: values.get('scene') ?? undefined,
+    guess: guess === null ? undefined : Number(guess),
+    at: at === null ? undefined : Number(at),
+    match,
+  };
 }
 
 function formatAct(act: Act): string {
@@ -80,9 +118,10 @@ export function parseLink(link: string): SharedMatch | undefined {
     return undefined;
   if (seed === undefined || hash === undefined || build === undefined) return undefined;
   const bug = text('bug', /^[a-z-]+$/);
-  const name = values.get('work') ?? undefined;
+  // Up to 0.4.0, a first visit ran the unfenced lock and wrote an empty `work` into its link.
+  const name = values.get('work') === '' ? 'unfenced-lock' : (values.get('work') ?? undefined);
   const work = works.find((one) => one === name);
-  if (work !== name) return undefined;
+  if (work !== name || !values.has('acts')) return undefined;
   const options = { seed, nodes, ...(work === undefined ? {} : { work }) };
   return { options, bug, acts: acts as Act[], untilUs, hash, build };
 }

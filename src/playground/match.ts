@@ -62,12 +62,18 @@ export interface EndedCall extends Call {
   readonly answer: string | null | undefined;
 }
 
+interface Election {
+  readonly leader: number;
+  readonly atUs: number;
+  readonly awaited: Set<Call['f'] | 'split-brain'>;
+}
+
 export class Match {
   readonly options: MatchOptions;
   readonly acts: Act[] = [];
   /** The servers that are cut off from the others. */
   readonly apart = new Track<readonly number[]>();
-  /** The clients that are cut off, and those that stand still, by the numbers of their servers. */
+  /** The clients that are cut off, and those that are paused, by the numbers of their servers. */
   readonly clients = new Track<Readonly<Record<'cut' | 'paused', readonly number[]>>>();
   readonly traffic = new MessageRecorder();
   readonly ensemble: Ensemble;
@@ -87,8 +93,8 @@ export class Match {
   readonly #context: RunContext;
   /** By client. */
   readonly #players = new Map<number, Player>();
-  /** The kinds of calls that were not answered yet since the newest leader was elected. */
-  #awaited = new Set<Call['f']>();
+  /** The latest election after the first, and the notes that have not been written since then. */
+  #election: Election | undefined;
   #nextValue = 1;
   #setUps = 0;
   #preparing: WorldClient | undefined;
@@ -340,7 +346,10 @@ export class Match {
     this.ensemble.happened(event as ProtocolEvent, this.#clockUs());
     if (event.act !== 'LeaderEstablished') return;
     if (this.#players.size === 0) this.#setUp(event.node);
-    else this.#awaited = new Set(['write', 'read']);
+    else {
+      const awaited: Election['awaited'] = new Set(['write', 'read', 'split-brain']);
+      this.#election = { leader: event.node, atUs: this.#clockUs(), awaited };
+    }
   }
 
   /** Creates the register, then the clients begin. Starts again if another leader comes first. */
@@ -400,15 +409,24 @@ export class Match {
     });
   }
 
-  /** The first answers under a new leader, and each write without an answer. */
-  #noteCall({ client: node, f, type, value = '', answer = null }: EndedCall): void {
+  /** Notes each write without a response, the first calls under a new leader, and a split brain. */
+  #noteCall({ client: node, f, type, startUs, endUs, value = '', answer = null }: EndedCall): void {
     if (type === 'info' && f === 'write') {
       this.#note({ kind: 'no-answer', node, value });
       this.ensemble.unanswered(value);
     }
-    if (type !== 'ok' || !this.#awaited.delete(f)) return;
-    if (f === 'write') this.#note({ kind: 'first-write', node, value });
-    if (f === 'read') this.#note({ kind: 'first-read', node, value: answer });
+    const { isServing, leader: followed } = this.ensemble.viewOf(node, endUs);
+    if (type !== 'ok' || this.#election === undefined) return;
+    const { leader, atUs, awaited } = this.#election;
+    if (!isServing || followed === undefined) return;
+    if (followed !== leader) {
+      if (f === 'write' && startUs > atUs && awaited.delete('split-brain')) {
+        this.#note({ kind: 'split-brain', node: followed, leader });
+      }
+    } else if (awaited.delete(f)) {
+      if (f === 'write') this.#note({ kind: 'first-write', node, leader, value });
+      else this.#note({ kind: 'first-read', node, leader, value: answer });
+    }
   }
 
   #note(note: Happening): void {

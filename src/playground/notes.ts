@@ -14,16 +14,19 @@ export type Happening =
       readonly kind: 'cut-client' | 'join-client' | 'pause-client' | 'resume-client';
       readonly node: number;
     }
-  /** The first write that was answered since the leader was elected, and the first read. */
+  /** The first successful write through a newly elected leader or its followers, and the first such read. */
   | {
       readonly kind: 'first-write' | 'first-read';
       readonly node: number;
+      readonly leader: number;
       readonly value: string | null;
     }
   /** A write of the client got no answer. */
   | { readonly kind: 'no-answer'; readonly node: number; readonly value: string }
   /** The value of such a write was committed all the same. */
   | { readonly kind: 'written-anyway'; readonly value: string }
+  /** The earlier leader `node` committed a write that began after `leader` was elected. */
+  | { readonly kind: 'split-brain'; readonly node: number; readonly leader: number }
   | { readonly kind: 'two-holders'; readonly clients: readonly number[] }
   | { readonly kind: 'looks'; readonly node: number }
   | { readonly kind: 'leads'; readonly node: number; readonly epoch: number }

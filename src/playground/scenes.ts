@@ -54,7 +54,7 @@ export interface Scene extends Question {
   readonly before?: (cast: Cast) => readonly (Step | Condition)[];
   /** Simulated milliseconds from then to the question. */
   readonly askAfterMs: number;
-  /** What happens once the visitor has guessed. */
+  /** What happens after the question. */
   readonly steps: (cast: Cast) => readonly Step[];
   /** This takes so long that it is shown in real time, and not in slow motion. */
   readonly isLong?: true;
@@ -167,10 +167,10 @@ export const scenes: readonly Scene[] = [
     words: {
       en: {
         title: 'Kill the leader',
-        question: 'The leader dies. How long do writes stop?',
-        guesses: ['Not at all', 'A second or two', 'Until it is back'],
+        question: 'The leader crashes. For how long do writes stop?',
+        guesses: ['Not at all', 'A second or two', 'Until the leader restarts'],
         answer:
-          'The next write was answered {seconds} seconds later. The other four noticed the broken connections at once and elected {leader}. No write that was answered got lost, because a majority has it.',
+          'The next write succeeded {seconds} seconds later. The other four servers noticed the broken connections at once and elected {leader}. No acknowledged write was lost, because a majority had stored each of them.',
       },
       zh: {
         title: '领导者宕机',
@@ -194,11 +194,11 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'Kill one more, and one more',
-        question: 'Of five servers, one dies after another. Which death ends the service?',
+        title: 'Kill one server after another',
+        question: 'Five servers crash one after another. Which crash stops the service?',
         guesses: ['The first', 'The second', 'The third'],
         answer:
-          'The third. Three of five are a majority, two are not. {leader} is alive and has all data, but it steps down: for all it knows, the other three go on without it.',
+          'The third. Three of five servers are a majority, but two are not. {leader} is running and has all the data, but it steps down, because it cannot rule out that the other three have elected a new leader.',
       },
       zh: {
         title: '接连宕机',
@@ -225,10 +225,10 @@ export const scenes: readonly Scene[] = [
     words: {
       en: {
         title: 'Cut the leader off',
-        question: 'The leader and one more server are cut off. Who takes writes now?',
+        question: 'The leader and one more server are cut off. Who accepts writes now?',
         guesses: ['The old leader', 'Both sides', 'The other three'],
         answer:
-          'The other three. After two seconds of silence they elected {leader}. {old} went on believing in itself for a moment, but could not commit anything: it needs three servers and reaches two.',
+          'The other three. After two seconds of silence they elected {leader}. For a moment {old} still acted as leader, but it could not commit anything: a commit needs three servers, and its side has only two.',
       },
       zh: {
         title: '隔离领导者',
@@ -257,10 +257,10 @@ export const scenes: readonly Scene[] = [
       en: {
         title: 'Heal the network',
         question:
-          'After the cut, the old leader wrote one more value to its disk (dashed). What becomes of it when the network is healed?',
-        guesses: ['Every server gets it', 'It is thrown away', 'Someone has to decide'],
+          'After it was cut off, the old leader wrote one more value to its disk (the dashed box). What happens to that value when the network heals?',
+        guesses: ['Every server gets it', 'It is discarded', 'Someone has to decide'],
         answer:
-          'It is thrown away. Only two disks of five had {value}, so it was never committed, and no client got an answer for it. {node} joined the new leader and cut its own log back.',
+          'It is discarded. Only two of the five disks had {value}, so it was never committed or acknowledged. {node} joined the new leader and truncated its own log.',
       },
       zh: {
         title: '修复网络',
@@ -286,18 +286,18 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'Four servers, cut in half',
-        question: 'Four servers are cut in half, two and two. Which half goes on?',
+        title: 'Split four servers in half',
+        question: 'A partition splits four servers into two pairs. Which half keeps working?',
         guesses: ['The half with the leader', 'Both', 'Neither'],
         answer:
-          'Neither. A majority of four is three, and no half has three. Four servers survive the loss of one, just as three do: the fourth bought nothing.',
+          'Neither. A majority of four is three, and each half has only two. Four servers tolerate one failure, just as three servers do, so the fourth adds no fault tolerance.',
       },
       zh: {
         title: '四台服务器切成两半',
         question: '四台服务器被切成两半，各两台。哪一半继续服务？',
         guesses: ['有领导者的一半', '两半都继续', '都不继续'],
         answer:
-          '都不继续。四台的多数派是三台，而哪一半都没有三台。四台服务器只能承受一台宕机，和三台一样：第四台没有带来任何好处。',
+          '都不继续。四台的多数派是三台，而哪一半都没有三台。四台服务器只能承受一台宕机，和三台一样：第四台没有提高容错能力。',
       },
     },
   },
@@ -318,19 +318,19 @@ export const scenes: readonly Scene[] = [
     outcome: wrongCall,
     words: {
       en: {
-        title: 'The same, but half is enough',
+        title: 'Split brain: half counts as a majority',
         question:
-          'The same cut. But one character of the servers’ code is wrong: half counts as a majority. What happens?',
+          'Four servers are split in half, and a bug makes half count as a majority. What happens?',
         guesses: ['It works better', 'Two leaders at once', 'Nothing changes'],
         answer:
-          'Two leaders at once. Each half took writes that the other half never saw. Then a client read a value that had already been replaced. The umpire calls it OUT: one server alone would never answer like this.',
+          'Two leaders at once, which is called split brain. Each half accepted writes that the other half never saw. Then a client read a value that had already been replaced. A single server would never return that value, so the checker shows OUT.',
       },
       zh: {
-        title: '同样切开，但一半就算多数',
-        question: '同样的切分，但服务器代码错了一个字符：一半就算多数。会发生什么？',
+        title: '脑裂：一半就算多数',
+        question: '四台服务器被切成两半，而一个缺陷让一半就算多数。会发生什么？',
         guesses: ['效果更好', '同时出现两个领导者', '没有变化'],
         answer:
-          '同时出现两个领导者。每一半都接受了另一半看不到的写入。随后有客户端读到了早已被覆盖的值。裁判判定 OUT：只有一台服务器时，绝不会出现这样的应答。',
+          '同时出现两个领导者，这就是脑裂。每一半都接受了另一半看不到的写入。随后有客户端读到了早已被覆盖的值。单台服务器绝不会返回这个值，所以检查器显示 OUT。',
       },
     },
   },
@@ -359,19 +359,19 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'Read behind the cut',
+        title: 'Read from a follower that is cut off',
         question:
-          'One follower was cut off a moment ago, and the others went on writing. What does its client read there?',
+          'A follower was cut off a moment ago, and the others kept writing. What does a plain read from that follower return?',
         guesses: ['The newest value', 'An old value', 'Nothing'],
         answer:
-          '{node} answered {old}, while the others were at {newest}. A follower answers plain reads from its own copy, and it takes two seconds to notice the cut. A client that must not read old data writes or syncs first: then {node} has to ask the leader.',
+          '{node} returned {old}, although the latest value was {newest}. A follower serves plain reads from its own copy, and needs two seconds to notice the partition. To avoid stale data, write first and then read, because a write needs a majority. Calling sync is not enough: an old leader responds to it without asking a majority.',
       },
       zh: {
         title: '在断网的一侧读取',
-        question: '片刻之前，一台跟随者被隔离，其余服务器继续写入。它的客户端在那里会读到什么？',
+        question: '片刻之前，一台跟随者被隔离，其余服务器继续写入。对它的普通读取会返回什么？',
         guesses: ['最新的值', '旧的值', '读不到'],
         answer:
-          '{node} 回答了 {old}，而其他服务器已经到了 {newest}。普通读取由跟随者用自己的副本回答，而它要两秒后才会发现断网。不能接受旧数据的客户端应先写入或 sync：这样 {node} 就必须询问领导者。',
+          '{node} 回答了 {old}，而其他服务器已经到了 {newest}。普通读取由跟随者用自己的副本回答，而它要两秒后才会发现断网。要避免旧数据，应先写入再读取，因为写入需要多数派。只调用 sync 是不够的：旧的领导者不询问多数派就会应答。',
       },
     },
   },
@@ -391,11 +391,11 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'Power off everywhere',
-        question: 'All servers lose power at the same moment. Which writes come back?',
-        guesses: ['None', 'All that were answered', 'Those of the last snapshot'],
+        title: 'Power off all servers',
+        question: 'All servers lose power at the same moment. Which writes survive?',
+        guesses: ['None', 'All acknowledged writes', 'Those in the last snapshot'],
         answer:
-          'All that were answered: {last} was the last of them, and the first read returned {value}. A server acknowledges a write only when its disk has it. The client gets its answer only after a majority has acknowledged.',
+          'All acknowledged writes. The last one was {last}, and the first read after the restart returned {value}. A server acknowledges a write only after flushing it to disk, and the client gets its response only after a majority has done so.',
       },
       zh: {
         title: '全部断电',
@@ -416,19 +416,19 @@ export const scenes: readonly Scene[] = [
     outcome: wrongCall,
     words: {
       en: {
-        title: 'The same, without waiting for disks',
+        title: 'Power off servers that do not flush',
         question:
-          'The same power failure, but these servers do not wait for their disks. What comes back?',
-        guesses: ['Nothing', 'All that were answered', 'Nearly everything'],
+          'All servers lose power, and a bug makes them acknowledge writes without flushing them to disk. What survives?',
+        guesses: ['Nothing', 'All acknowledged writes', 'Nearly everything'],
         answer:
-          'Nothing. Every answer was a promise about memory, and memory is gone. As long as one server kept its power you would never have noticed: this mistake hides in tests for years.',
+          'Nothing. The acknowledged writes were only in memory, and the power failure erased them. A test that stops one server at a time can miss this bug, because the other servers still have the data.',
       },
       zh: {
-        title: '同样断电，但不等磁盘写妥',
-        question: '同样的断电，但这些服务器不等磁盘写妥。哪些写入会恢复？',
+        title: '断电，而服务器不等磁盘写妥',
+        question: '所有服务器同时断电，而一个缺陷让它们不等磁盘写妥就应答。哪些写入会恢复？',
         guesses: ['什么都没有', '所有已应答的写入', '几乎全部'],
         answer:
-          '什么都没有。每个应答承诺的只是内存，而内存已经清空。只要还有一台服务器没有断电，你就不会发现：这种错误能在测试中隐藏多年。',
+          '什么都没有。每个应答承诺的只是内存，而内存已经清空。每次只停一台服务器的测试可能发现不了这个缺陷，因为其他服务器仍有数据。',
       },
     },
   },
@@ -458,19 +458,19 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'No answer: did it happen?',
+        title: 'No response: did the write happen?',
         question:
-          'A client sent a write, and its server died before it answered. Did the write happen?',
+          'A client sent a write, and its server crashed before responding. Did the write happen?',
         guesses: ['Yes', 'No', 'The client cannot know'],
         answer:
-          'The client cannot know. This time it happened: {value} is in every log, also in that of {node}. Had {node} died a fifth of a second earlier, it would not be. So a program has to look, or write in a way that may be repeated.',
+          'The client cannot know. This time it happened: {value} is in every log, including {node}’s. If {node} had crashed before forwarding the write, it would be in none. So a program must read to find out, or make its writes safe to retry.',
       },
       zh: {
         title: '没有应答：写入发生了吗？',
         question: '客户端发出了一次写入，它的服务器在应答之前宕机了。这次写入发生了吗？',
         guesses: ['发生了', '没有发生', '客户端无从知道'],
         answer:
-          '客户端无从知道。这一次它发生了：{value} 在每份日志里，包括 {node} 的日志。假如 {node} 早宕机五分之一秒，它就不会在。因此程序必须去查看，或者让写入可以安全地重复。',
+          '客户端无从知道。这一次它发生了：{value} 在每份日志里，包括 {node} 的日志。假如 {node} 在转发之前就宕机，它就不会在任何日志里。因此程序必须去查看，或者让写入可以安全地重复。',
       },
     },
   },
@@ -490,23 +490,23 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'The lock holder falls asleep',
+        title: 'Pause the lock holder',
         question:
-          'A client has the lock. It stands still for five seconds, and then goes on writing to the store. What happens?',
+          'A client holds the lock. It is paused for five seconds, and then continues to write to the store. What happens?',
         guesses: [
           'The lock keeps it out',
           'It overwrites newer data',
           'It asks for the lock again',
         ],
         answer:
-          'It overwrites newer data. After three seconds of silence {next}’s client got the lock, but {old}’s client woke up and still believed in its own. The store took both writes, because it does not ask ZooKeeper.',
+          'It overwrites newer data. Its session expired after three seconds, and {next}’s client got the lock. When {old}’s client resumed, it still believed that it held the lock. The store accepted both writes, because it does not ask ZooKeeper.',
       },
       zh: {
-        title: '持锁的客户端睡着了',
+        title: '暂停持锁的客户端',
         question: '一个客户端持有锁。它停顿了五秒，然后继续向存储写入。会发生什么？',
         guesses: ['锁会拦住它', '它覆盖了更新的数据', '它会重新申请锁'],
         answer:
-          '它覆盖了更新的数据。沉默三秒之后，{next} 的客户端得到了锁，而 {old} 的客户端醒来后仍以为锁在自己手里。存储两次写入都接受了，因为它不会去问 ZooKeeper。',
+          '它覆盖了更新的数据。三秒之后它的会话过期，{next} 的客户端得到了锁，而 {old} 的客户端醒来后仍以为锁在自己手里。存储两次写入都接受了，因为它不会去问 ZooKeeper。',
       },
     },
   },
@@ -527,24 +527,24 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'The same, with a fencing token',
+        title: 'Pause the lock holder, with fencing',
         question:
-          'The same sleep. But every lock has a higher number than the one before, and the store refuses a lower number than it has seen. What happens now?',
+          'The lock holder is paused for five seconds. Locks are numbered, and the store rejects a number lower than one it has seen. What happens?',
         guesses: [
           'Only one client has the lock',
-          'The store refuses the sleeper',
+          'The store rejects the old holder',
           'Both writes are lost',
         ],
         answer:
-          'The store refuses the sleeper. Again two clients believed that they had the lock: {old}’s client woke up with lock {low}, but the store had already seen lock {high}. This number is the fencing token, and only the store can check it.',
+          'The store rejects the old holder. Two clients believed that they held the lock: {old}’s client resumed with lock {low}, but the store had already seen lock {high}. This number is the fencing token, and only the store can check it.',
       },
       zh: {
-        title: '同样的情况，但有防护令牌',
+        title: '暂停持锁的客户端，但有防护令牌',
         question:
-          '同样的停顿。但每把锁的编号都比前一把大，存储会拒绝比它见过的更小的编号。现在会发生什么？',
-        guesses: ['只有一个客户端持有锁', '存储拒绝睡着的客户端', '两次写入都丢失'],
+          '持锁的客户端停顿了五秒。每把锁的编号都比前一把大，存储会拒绝比它见过的更小的编号。会发生什么？',
+        guesses: ['只有一个客户端持有锁', '存储拒绝旧的持锁者', '两次写入都丢失'],
         answer:
-          '存储拒绝睡着的客户端。同样有两个客户端以为自己持有锁：{old} 的客户端醒来时拿着 {low} 号锁，而存储已经见过 {high} 号锁。这个编号就是防护令牌（fencing token），只有存储能检查它。',
+          '存储拒绝旧的持锁者。有两个客户端以为自己持有锁：{old} 的客户端醒来时拿着 {low} 号锁，而存储已经见过 {high} 号锁。这个编号就是防护令牌（fencing token），只有存储能检查它。',
       },
     },
   },

@@ -1,9 +1,6 @@
-/** The playground in Chromium: the same matches as in Node.js, the scenes of models, and what a visitor can do. */
+/** The playground in Chromium: the scenes of models, and what a visitor can do. */
 
 import { describe, expect, it } from 'vitest';
-import type { Act } from '../../src/playground/acts.ts';
-import { formatLink } from '../../src/playground/link.ts';
-import { Match } from '../../src/playground/match.ts';
 import { modelScenes } from '../../src/playground/model-scenes.ts';
 import { scenes } from '../../src/playground/scenes.ts';
 import { chromiumPath, explainSkip } from './chromium.ts';
@@ -19,6 +16,8 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
       const page = await open(`#${scene.id}`, looks[1]);
       const { question, guesses } = scene.words.en;
       await expect.poll(() => page.locator('h1').textContent()).toBe(question);
+      // A letter stops a server in a simulation, but a model has no servers.
+      await page.keyboard.press('a');
       await page.click(`#guesses button >> nth=${scene.right}`);
       await until(page, '#answer', /^Right\. [^{}]{40,}$/);
       expect(await page.locator('#guesses [data-right]').textContent()).toBe(guesses[scene.right]);
@@ -29,27 +28,6 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
     });
   }
 
-  it('replays a link of Node.js exactly, and refuses one of another build', async () => {
-    const options = { seed: 'c0ffee', nodes: 6 };
-    const acts: readonly Act[] = [
-      { atUs: 8_000_001, do: 'kill', node: 5 },
-      { atUs: 11_234_567, do: 'cut', nodes: [1, 2] },
-      { atUs: 14_000_000, do: 'start', node: 5 },
-    ];
-    const match = new Match(options, acts);
-    const untilUs = 18_765_432;
-    match.advance(untilUs);
-    const shared = { options, bug: undefined, acts, untilUs, hash: match.hash, build: '01234567' };
-    const page = await open(formatLink(shared));
-    await expect.poll(() => page.locator('#nodes').inputValue()).toBe('6');
-    await page.click('#share');
-    expect(new URL(page.url()).hash).toContain(`hash=${match.hash}`);
-
-    await open(formatLink({ ...shared, hash: '0123456789abcdef' }));
-    const lead = page.locator('#lead');
-    await expect.poll(() => lead.textContent()).toContain('a match of build 01234567');
-  });
-
   it('is a toy: stop, repair, cut, go back, by pointer and by keyboard', async () => {
     const page = await open('#kill-the-leader');
     await expect.poll(() => page.locator('#guesses button').count()).toBe(3);
@@ -57,23 +35,23 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
     const leader = () => page.locator('.server[data-state=leading] .letter').textContent();
     const first = await leader();
     await page.keyboard.press((first ?? '').toLowerCase());
-    await until(page, '#events ol', /is elected, the leader of epoch 2/);
+    await until(page, '#events ol', /is elected leader for epoch 2/);
     expect(await leader()).not.toBe(first);
     expect(await page.locator('.server[data-state=dead] .letter').textContent()).toBe(first);
 
     await page.click('#repair');
-    await until(page, '#events ol', /starts again/);
+    await until(page, '#events ol', /restarts/);
     await page.evaluate(HALF_A_SECOND);
     expect(await page.locator('.server[data-state=dead]').count()).toBe(0);
 
     await page.click('#tools label:has([value=set-clock])');
     await page.click('.server[data-state=following] button >> nth=0');
-    await until(page, '#events ol', /clock is set wrong by \+1 h/);
+    await until(page, '#events ol', /clock is off by \+1 h/);
     await page.click('.client button >> nth=1');
     await page.click('#menu [value=cut-client]');
     await until(page, '.client >> nth=1', /cut off/);
     await page.click('#repair');
-    await until(page, '#events ol', /clock is right again/);
+    await until(page, '#events ol', /clock is correct again/);
 
     await page.click('#tools label:has([value=cut])');
     await page.click('.server[data-state=following] button >> nth=0');
@@ -101,7 +79,7 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
     await page.locator('#leave').focus();
     await page.keyboard.press('Enter');
     await page.keyboard.press('Tab');
-    expect(await focused()).toBe(title);
+    expect(await page.locator('#nodes:focus').count()).toBe(1);
 
     const client = page.locator('.client button').first();
     for (const key of ['Escape', 'Enter']) {

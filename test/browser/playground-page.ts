@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { buildPlayground } from '../../src/playground/page.ts';
 import { launch } from './chromium.ts';
@@ -52,7 +52,14 @@ export function usePlayground() {
       else await known.goto(address + fragment);
       return known;
     }
-    const context = await browser.newContext(look);
+    const page = await visit(address + fragment, look);
+    pages.set(look, page);
+    return page;
+  }
+
+  /** A first visit: a new browser profile loads the page. */
+  async function visit(url: string = address, options: BrowserContextOptions = {}): Promise<Page> {
+    const context = await browser.newContext(options);
     const page = await context.newPage();
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(String(error)));
@@ -60,13 +67,12 @@ export function usePlayground() {
       const url = request.url();
       if (!url.startsWith(address) && !/^(data|blob):/.test(url)) complaints.push(url);
     });
-    await page.goto(address + fragment);
+    await page.goto(url);
     await page.waitForSelector('html[data-ready]');
-    pages.set(look, page);
     return page;
   }
 
-  return { open, complaints };
+  return { address, open, visit, complaints };
 }
 
 /** Plays on, half a second of the match at a time, until the element's text matches. */

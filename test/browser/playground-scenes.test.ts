@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { scenes } from '../../src/playground/scenes.ts';
 import { chromiumPath, explainSkip } from './chromium.ts';
-import { expectToFit, looks, until, usePlayground } from './playground-page.ts';
+import { expectToFit, HALF_A_SECOND, looks, until, usePlayground } from './playground-page.ts';
 
 explainSkip();
 
@@ -16,6 +16,8 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
       const { question, guesses } = scene.words.en;
       await expect.poll(() => page.locator('h1').textContent()).toBe(question);
       expect(await page.locator('#answer').textContent()).toBe('');
+      // The lock scenes depend on exact timing, which a step before the guess must not change.
+      if (scene.options.work !== undefined) await page.evaluate(HALF_A_SECOND);
       await page.click(`#guesses button >> nth=${scene.right}`);
       // A brace would be a fact that is missing.
       await until(page, '#answer', /^Right\. [^{}]{40,}$/);
@@ -26,6 +28,11 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
       const evidence = await page.locator('#call li').count();
       if (isOut) expect(evidence).toBeGreaterThan(1);
       else expect(evidence).toBe(0);
+      const log = await page.locator('#events').textContent();
+      expect(log?.includes('OUT: ')).toBe(isOut);
+      expect(log?.includes('Split brain')).toBe(scene.id === 'half-is-enough');
+      const ruling = await page.locator('#call p').textContent();
+      expect(ruling?.includes('Plain reads are not checked')).toBe(scene.id === 'old-read');
       await expectToFit(page, look);
       expect(complaints).toEqual([]);
     });

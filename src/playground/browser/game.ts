@@ -1,4 +1,4 @@
-/** The match that the page shows, the moment that it shows, and the umpire's verdict on it. */
+/** The match that the page shows, the moment that it shows, and the checker's verdict on it. */
 import type { Act, Deed, MatchOptions } from '../acts.ts';
 import type { Ruling } from '../judge.ts';
 import { MATCH_MAX_US, type SharedMatch } from '../link.ts';
@@ -6,6 +6,9 @@ import type * as Engine from '../match.ts';
 import { changed, ENGINE_NAME, type EngineChanges, parts } from '../page-parts.ts';
 import { OPENING_US } from '../scenes.ts';
 import type { JudgeReply, JudgeRequest } from './judge-worker.ts';
+
+/** An act has taken effect after this time. A simulated kill takes up to 4 ms. */
+export const SETTLE_US = 5000;
 
 const build = document.documentElement.dataset.build ?? '';
 const rightEngine = textOf(parts.engine);
@@ -41,14 +44,16 @@ export class Game {
   readonly #judge: Worker;
   /** Counts the matches, so that a late reply is not taken for another match. */
   #number = 0;
-  #judged = 0;
-  #ruling: Ruling = { verdict: 'in', calls: 0 };
+  /** The number of history entries sent to the checker. Undefined before the first message. */
+  #judged: number | undefined;
+  /** The verdict on all that has been simulated. Undefined until the checker first responds. */
+  latestRuling: Ruling | undefined;
 
   constructor() {
     const program = new Blob([textOf(parts.judge)], { type: 'text/javascript' });
     this.#judge = new Worker(URL.createObjectURL(program));
     this.#judge.onmessage = ({ data }: MessageEvent<JudgeReply>) => {
-      if (data.match === this.#number) this.#ruling = data.ruling;
+      if (data.match === this.#number) this.latestRuling = data.ruling;
     };
   }
 
@@ -61,8 +66,8 @@ export class Game {
     this.bug = bug;
     this.match = new (engineOf(bug).Match)(options, acts);
     this.#number++;
-    this.#judged = 0;
-    this.#ruling = { verdict: 'in', calls: 0 };
+    this.#judged = undefined;
+    this.latestRuling = undefined;
     this.#reach(untilUs);
   }
 
@@ -73,18 +78,18 @@ export class Game {
   /** Shows that moment. Plays the match further if it has not come so far. */
   show(atUs: number): void {
     const wanted = Math.round(Math.min(MATCH_MAX_US, Math.max(0, atUs)));
-    if (wanted > this.match.nowUs) this.#reach(wanted);
+    if (wanted >= this.match.nowUs) this.#reach(wanted);
     else this.cursorUs = wanted;
   }
 
   #reach(untilUs: number): void {
     this.match.advance(untilUs);
     this.cursorUs = untilUs;
-    this.judge();
+    this.#check();
   }
 
-  /** Sends to the umpire what it has not seen yet. */
-  judge(): void {
+  /** Sends the new history entries to the checker. */
+  #check(): void {
     const { history } = this.match;
     if (history.length === this.#judged) return;
     const request: JudgeRequest = { match: this.#number, entries: history.slice(this.#judged) };
@@ -92,23 +97,26 @@ export class Game {
     this.#judge.postMessage(request);
   }
 
-  /** Acts at the moment that is shown. The match after this moment is played again. */
+  /** Simulates the match again up to the moment that is shown, without its later and planned acts. */
+  discardFuture(): void {
+    const { options, acts } = this.match;
+    const { ruling } = this;
+    const earlier = acts.filter(({ atUs }) => atUs <= this.cursorUs);
+    this.start(options, this.bug, earlier, this.cursorUs);
+    this.latestRuling = ruling;
+  }
+
+  /** Acts at the end of the match. The act takes effect even if the page is paused. */
   act(deed: Deed): void {
-    const { options, acts, nowUs } = this.match;
-    if (this.cursorUs < nowUs) {
-      const earlier = acts.filter(({ atUs }) => atUs <= this.cursorUs);
-      this.start(options, this.bug, earlier, this.cursorUs);
-    }
     this.match.act(deed);
+    this.show(this.match.nowUs + SETTLE_US);
   }
 
   /** The verdict as it was at the moment that is shown. */
-  get ruling(): Ruling {
-    const { verdict, outUs = 0 } = this.#ruling;
-    if (verdict === 'out' && outUs <= this.cursorUs) return this.#ruling;
-    const { lock, calls: all } = this.match;
-    const calls = (lock?.writes ?? all).between(0, this.cursorUs).length;
-    return { verdict: verdict === 'unsure' ? 'unsure' : 'in', calls };
+  get ruling(): Ruling | undefined {
+    const latest = this.latestRuling;
+    if (latest?.outUs === undefined || latest.outUs <= this.cursorUs) return latest;
+    return { verdict: 'in', calls: latest.calls };
   }
 
   shared(): SharedMatch {
@@ -116,12 +124,10 @@ export class Game {
     return { options, bug: this.bug, acts, untilUs: nowUs, hash, build };
   }
 
-  /** Plays a shared match. Returns false if this build plays another one. */
-  replay({ options, bug, acts, untilUs, hash }: SharedMatch): boolean {
-    if (bug !== undefined && changes[bug] === undefined) return false;
+  /** Plays a shared match to its end. Returns false if this page does not have its bug. */
+  replay({ options, bug, acts, untilUs }: SharedMatch): boolean {
+    if (bug !== undefined && !bugs.includes(bug)) return false;
     this.start(options, bug, acts, untilUs);
-    if (this.match.hash !== hash) return false;
-    this.show(Math.max(OPENING_US, (acts[0]?.atUs ?? 0) - 1_000_000));
     return true;
   }
 }

@@ -24,12 +24,14 @@ interface Space {
   readonly y: number;
   /** So much lower stand the clients below their servers, because a server's own words are there too. */
   readonly below: number;
+  /** The smallest vertical radius of four servers that leaves room for the words between their rows. */
+  readonly square: number;
 }
 
 function spaceOf(width: number): Space {
-  if (width < 620) return { out: 58, x: 86, y: 92, below: 18 };
-  if (width < 860) return { out: 84, x: 130, y: 120, below: 0 };
-  return { out: 102, x: 158, y: 132, below: 0 };
+  if (width < 620) return { out: 58, x: 86, y: 92, below: 18, square: 54 };
+  if (width < 860) return { out: 84, x: 130, y: 120, below: 0, square: 68 };
+  return { out: 102, x: 158, y: 132, below: 0, square: 68 };
 }
 
 export function layoutOf(
@@ -74,7 +76,7 @@ function placeCircle(
   const ry = isAlone
     ? 0
     : Math.max(
-        group.length === 4 ? 54 : 44,
+        group.length === 4 ? space.square : 44,
         Math.min(area.h / 2 - space.y, Math.max(110, rx * 1.2)),
       );
   const x = area.left + area.w / 2;

@@ -1,21 +1,9 @@
-/** The words beside the match: a question or the invitation to play, the umpire's verdict, and what happened. */
+/** The words beside the match: a question or the invitation to play, the checker's verdict, and what happened. */
 import type { Ruling } from '../judge.ts';
 import { modelScenes } from '../model-scenes.ts';
-import { type Facts, type Language, type Question, scenes } from '../scenes.ts';
+import { type Language, scenes } from '../scenes.ts';
+import type { Played } from './state.ts';
 import { fill, texts } from './texts.ts';
-
-/** A scene that is being played. */
-export interface Played {
-  readonly scene: Question;
-  /** Starts what follows the question. */
-  readonly goOn: () => void;
-  /** The facts of the answer once the event has happened; undefined before. */
-  readonly outcome: () => Facts | undefined;
-  /** Index of the guess; -1 if the visitor only watches; undefined before. */
-  guess: number | undefined;
-  /** What `outcome` has returned. */
-  facts: Facts | undefined;
-}
 
 export interface PanelEvents {
   readonly open: (id: string) => void;
@@ -23,7 +11,10 @@ export interface PanelEvents {
   readonly leave: () => void;
 }
 
-const EVENTS_SHOWN = 10;
+const EVENTS_SHOWN = 30;
+
+/** Identifies what `showScene` last showed. Rebuilding it would drop the focus, and a screen reader would repeat it. */
+let shownScene = '';
 
 export function byId<E extends HTMLElement>(id: string): E {
   return document.getElementById(id) as E;
@@ -50,6 +41,9 @@ export function showScene(
   lead: string,
   events: PanelEvents,
 ): void {
+  const key = JSON.stringify([played?.scene.id, played?.guess, played?.facts, language, lead]);
+  if (key === shownScene) return;
+  shownScene = key;
   const words = texts[language];
   const own = played?.scene.words[language];
   if (played === undefined) delete document.body.dataset.scene;
@@ -59,8 +53,7 @@ export function showScene(
   byId('guesses').replaceChildren(
     ...(own?.guesses ?? []).map((guess, index) => {
       const choice = button(guess, () => events.guess(index));
-      const hasGuessed = played?.guess !== undefined;
-      choice.disabled = hasGuessed;
+      choice.disabled = played?.guess !== undefined || played?.facts !== undefined;
       choice.ariaPressed = `${played?.guess === index}`;
       if (played?.facts !== undefined && index === played.scene.right) choice.dataset.right = '';
       return choice;
@@ -81,17 +74,17 @@ export function showScene(
     );
 }
 
-/** The buttons that the visitor has used are gone. The keyboard goes on from the headline above the new ones. */
+/** The buttons that the visitor has used are gone. The focus moves to the headline above the new buttons. */
 export function focusHeadline(): void {
   byId('scene').querySelector('h1')!.focus();
 }
 
 function answerOf(played: Played | undefined, language: Language): string {
-  if (played?.guess === undefined) return '';
+  if (played === undefined) return '';
   const words = texts[language];
   const { scene, guess, facts } = played;
-  if (facts === undefined) return words.watch;
-  const reaction = guess < 0 ? '' : guess === scene.right ? words.right : words.wrong;
+  if (facts === undefined) return guess === undefined ? '' : words.watch;
+  const reaction = guess === undefined ? '' : guess === scene.right ? words.right : words.wrong;
   return `${reaction} ${fill(scene.words[language].answer, facts)}`.trim();
 }
 

@@ -52,8 +52,8 @@ export class Stage {
     this.#canvas = root.querySelector('canvas') as HTMLCanvasElement;
   }
 
-  /** Begins with so many servers. */
-  reset(nodes: number): void {
+  /** Creates the buttons for this number of servers. */
+  #reset(nodes: number): void {
     for (const { element } of this.#spots.values()) element.remove();
     this.#spots.clear();
     this.#places.clear();
@@ -71,6 +71,7 @@ export class Stage {
   }
 
   draw(match: Match, atUs: number, language: Language): void {
+    if (this.#spots.size !== 2 * match.options.nodes) this.#reset(match.options.nodes);
     const { clientWidth: width, clientHeight: height } = this.#root;
     const apart = match.apart.at(atUs) ?? [];
     const layout = layoutOf(match.options.nodes, apart, width, height);

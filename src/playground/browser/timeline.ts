@@ -1,4 +1,4 @@
-/** The strip below the match: answered and unanswered calls, who led, and what the visitor did. */
+/** The strip below the match: successful and failed calls, elections, the visitor's acts, and the first violation. */
 
 import { emptyCanvas } from '../../report/browser/canvas.ts';
 import { letterOf } from '../acts.ts';
@@ -12,7 +12,12 @@ export function lengthOf(match: Match): number {
   return Math.max(SHORTEST_US, match.nowUs * 1.1);
 }
 
-export function drawTimeline(canvas: HTMLCanvasElement, match: Match, cursorUs: number): void {
+export function drawTimeline(
+  canvas: HTMLCanvasElement,
+  match: Match,
+  cursorUs: number,
+  outUs: number | undefined,
+): void {
   const { clientWidth: width, clientHeight: height } = canvas;
   const pen = emptyCanvas(canvas, width, height);
   const style = getComputedStyle(canvas);
@@ -55,4 +60,11 @@ export function drawTimeline(canvas: HTMLCanvasElement, match: Match, cursorUs: 
     pen.fill();
   }
   pen.fillRect(cursorUs * scale - 0.75, 0, 1.5, height);
+  if (outUs === undefined) return;
+  const x = outUs * scale;
+  pen.fillStyle = color('out');
+  pen.fillRect(x - 1, 0, 2, height);
+  pen.fillRect(x, ground + 2, 32, height - ground - 2);
+  pen.fillStyle = color('page');
+  pen.fillText('OUT', x + 4, height - 1);
 }

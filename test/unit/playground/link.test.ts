@@ -1,6 +1,12 @@
 /** Links come from other people: each is either a whole match or refused. */
 import { expect, test } from 'vitest';
-import { formatLink, parseLink, type SharedMatch } from '../../../src/playground/link.ts';
+import {
+  formatLink,
+  formatView,
+  parseLink,
+  parseView,
+  type SharedMatch,
+} from '../../../src/playground/link.ts';
 
 const shared: SharedMatch = {
   options: { seed: '5eed', nodes: 5 },
@@ -24,6 +30,18 @@ test('a link names a match completely', () => {
   expect(parseLink(`https://umpire.example/play${link}`)).toEqual(shared);
   const calm = { ...shared, bug: undefined, acts: [] };
   expect(parseLink(formatLink(calm))).toEqual(calm);
+});
+
+test('a view is read back, and no truncated link has its match', () => {
+  const view = { scene: 'mend', guess: 2, at: 9_000_000, match: shared };
+  const link = formatView(view);
+  expect(parseView(link)).toEqual(view);
+  expect(parseLink(link)).toEqual(shared);
+  for (let length = 1; length < link.length; length++) {
+    expect(parseView(link.slice(0, length))?.match, `${length}`).toBeUndefined();
+  }
+  expect(parseView(formatView({ ...view, guess: 3 }))).toBeUndefined();
+  expect(parseView(formatView({ ...view, at: shared.untilUs + 1 }))).toBeUndefined();
 });
 
 test('a link that was cut short or changed is refused', () => {

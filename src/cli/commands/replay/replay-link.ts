@@ -35,7 +35,7 @@ export async function replayLink(link: string, shell: Shell): Promise<number> {
     throw new UsageError({
       code: 'link-incomplete',
       what: 'This is not the whole link of a match.',
-      next: 'Copy the link again with "Copy link", and put it in quotes.',
+      next: 'Copy the link again with "Copy link", and put it in quotes. A Paxos scene opens only in a browser.',
     });
   }
   const { options, bug, acts, untilUs, hash, build } = shared;
@@ -58,10 +58,9 @@ export async function replayLink(link: string, shell: Shell): Promise<number> {
     if (sentence !== undefined)
       shell.print(`${(note.atUs / 1e6).toFixed(6).padStart(11)}  ${sentence}`);
   }
-  const { verdict, calls, core = [] } = new Judge().push(match.history);
-  shell.print(
-    `\n${verdict.toUpperCase()}  ${ruled(verdict, calls, 'en', match.lock !== undefined)}`,
-  );
+  const ruling = new Judge().push(match.history);
+  const { verdict, calls, core = [] } = ruling;
+  shell.print(`\n${verdict.toUpperCase()}  ${ruled(ruling, match, untilUs, 'en')}`);
   for (const call of core) {
     shell.print(`${(call.startUs / 1e6).toFixed(6).padStart(11)}  ${evidenceOf(call, 'en')}`);
   }

@@ -32,7 +32,13 @@ it('finds the same violation, and says whether the match is the same', async () 
   const first = await replayed(formatLink(shared));
   expect(first.exitCode).toBe(1);
   expect(first.text).toContain('A and D are cut off.');
-  expect(first.text).toMatch(/OUT {2}One server alone.*client wrote.*client read/s);
+  expect(first.text).toMatch(
+    /OUT {2}Violation at 1\d\.\d s: a single server.*client wrote.*client read/s,
+  );
+  // Both halves have a leader, and only the calls of B and C count for the new one.
+  expect(first.text).toMatch(/Split brain: [AD] still commits writes, although [BC] has been/);
+  expect(first.text).toMatch(/First write under the new leader [BC]: [BC]’s client/);
+  expect(first.text).not.toMatch(/under the new leader.*[AD]’s client/);
   const hash = /trace 0123456789abcdef then, (\w{16}) now/.exec(first.text)?.[1] ?? '';
   const second = await replayed(`https://umpire.example/${formatLink({ ...shared, hash })}`);
   expect(second.text).toContain(`Replayed bit by bit, trace ${hash}`);
