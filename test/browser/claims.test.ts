@@ -79,8 +79,16 @@ describe.skipIf(chromiumPath === undefined)('the page of claims', () => {
     for (const { claim } of leads) {
       expect(await page.locator(`#${claim}.claim:not(.open)`).count(), claim).toBe(1);
     }
-    await page.click('#leads a[href="#R1"]');
-    await expect.poll(() => page.locator('#R1 svg >> nth=0').isVisible()).toBe(true);
+    for (const entry of await page.locator('#leads li p').allInnerTexts()) {
+      expect(entry).toMatch(/^(False|Not always)\. .*See the evidence/s);
+    }
+    await page.click('#leads li:first-child a[href="#G6"]');
+    await expect.poll(() => page.locator('#G6 svg >> nth=0').isVisible()).toBe(true);
+    const evidence = await page.locator('#G6').innerText();
+    expect(evidence).toContain('returns the old value 0');
+    expect(evidence).not.toContain('reader.owed');
+    await page.click('#language');
+    expect(await page.locator('#G6').innerText()).toContain('“读到的是最新的值” — 3 步之后被违反');
   });
 
   it('shows the claims of one verdict, and the one that a link leads to', async () => {

@@ -7,6 +7,8 @@ export interface Lead {
   /** A scene of the playground, if another one than that of the claim shows it better. */
   readonly scene?: string;
   readonly belief: PageSentence;
+  /** The belief holds under a condition. Otherwise it is false. */
+  readonly isSometimesTrue?: true;
   readonly truth: PageSentence;
 }
 
@@ -15,15 +17,16 @@ export const leads: readonly Lead[] = [
     claim: 'G6',
     belief: { en: 'A read returns the newest value.', zh: '读到的总是最新的值。' },
     truth: {
-      en: 'Each server answers reads from its own copy, so a client of a server that was just cut off can read a value that has already been replaced.',
+      en: 'Each server handles reads from its own copy, so a client of a server that was just cut off can read a value that has already been replaced.',
       zh: '每台服务器用自己的副本回答读取，所以连在刚被隔离的服务器上的客户端，可能读到已经被覆盖的值。',
     },
   },
   {
     claim: 'R1',
+    isSometimesTrue: true,
     belief: { en: 'A lock has one holder at a time.', zh: '同一时刻只有一个客户端持有锁。' },
     truth: {
-      en: 'A holder that was paused for longer than its session wakes up and goes on writing beside the next holder, unless the storage checks fencing tokens.',
+      en: 'A holder that was paused for longer than its session resumes and keeps writing at the same time as the next holder, unless the storage checks fencing tokens.',
       zh: '持有者如果暂停得比会话还久，醒来后会和下一个持有者同时写入，除非存储检查栅栏令牌（fencing token）。',
     },
   },
@@ -31,15 +34,16 @@ export const leads: readonly Lead[] = [
     claim: 'Q2',
     belief: { en: 'Four servers are safer than three.', zh: '四台服务器比三台更安全。' },
     truth: {
-      en: 'Both survive the loss of one server and not of two, because a majority of four is three.',
+      en: 'Both survive the loss of one server but not of two, because a majority of four is three.',
       zh: '两者都只能承受一台宕机，因为四台的多数派是三台。',
     },
   },
   {
     claim: 'Z4',
+    isSometimesTrue: true,
     scene: 'no-answer',
     belief: {
-      en: 'A write that got no answer did not happen.',
+      en: 'A write that got no response did not happen.',
       zh: '没有得到应答的写入就没有发生。',
     },
     truth: {
@@ -49,17 +53,19 @@ export const leads: readonly Lead[] = [
   },
   {
     claim: 'Z3',
+    isSometimesTrue: true,
     belief: {
       en: 'A write is safe once a majority has it.',
       zh: '多数派收到一次写入之后，它就安全了。',
     },
     truth: {
-      en: 'If the majority has it only in memory, a power failure everywhere erases it, although the client got its answer.',
+      en: 'If the majority has it only in memory, a power failure of all servers erases it, although the client was told that it succeeded.',
       zh: '如果多数派只把它放在内存里，全部断电就会让它消失，尽管客户端早已得到应答。',
     },
   },
   {
     claim: 'Q5',
+    isSometimesTrue: true,
     belief: { en: 'There is only one leader.', zh: '任何时刻只有一个领导者。' },
     truth: {
       en: 'A leader that was cut off believes for a moment that it still leads while the others elect a new one, but it can no longer commit anything.',
@@ -84,7 +90,7 @@ export const leads: readonly Lead[] = [
       zh: '客户端的连接一断开，它的临时节点就消失。',
     },
     truth: {
-      en: 'It disappears with the session, so after a crash the others see it until the session times out.',
+      en: 'It disappears with the session, so after a crash other clients still see it until the session times out.',
       zh: '临时节点随会话消失，所以客户端崩溃之后，其他客户端在会话超时之前仍会看到它。',
     },
   },
@@ -92,7 +98,7 @@ export const leads: readonly Lead[] = [
     claim: 'D14',
     belief: { en: 'A watch reports every change.', zh: '监听会报告每一次变化。' },
     truth: {
-      en: 'It fires once, and what changes before the client watches again goes unreported; only the last state is sure to be seen.',
+      en: 'A watch fires once. Changes that happen before the client sets it again are not reported, so the client is only sure to see the latest state.',
       zh: '它只触发一次，客户端再次监听之前的变化不会逐一报告；只有最后的状态一定会看到。',
     },
   },
@@ -103,7 +109,7 @@ export const leads: readonly Lead[] = [
       zh: 'Paxos 中，得到过半承诺的提案者可以提出自己的值。',
     },
     truth: {
-      en: 'It must take over the value of the highest-numbered proposal that the promises report, or two different values can be chosen.',
+      en: 'It must adopt the value of the highest-numbered proposal that the promises report, or two different values can be chosen.',
       zh: '它必须沿用承诺中编号最大的提案的值，否则可能选出两个不同的值。',
     },
   },

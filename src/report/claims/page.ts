@@ -5,20 +5,13 @@
  */
 import { type Html, html } from '../html.ts';
 import { renderPage } from '../page.ts';
-import type {
-  ClaimsPageInput,
-  PageChapter,
-  PageClaim,
-  PageFinding,
-  PageGroup,
-  PageSentence,
-} from './input.ts';
+import { findingRow } from './finding-row.ts';
+import type { ClaimsPageInput, PageChapter, PageClaim, PageGroup, PageSentence } from './input.ts';
 import { type Lead, leads } from './leads.ts';
 import { recordedList } from './recorded-list.ts';
 import { sceneOf } from './scenes.ts';
 import { languageScript } from './script.ts';
 import { claimsStyle } from './style.ts';
-import { traceChart } from './trace-chart.ts';
 import { both, labels, listOf, verdictWords } from './words.ts';
 
 const classOf = (verdict: string): string => (verdict === 'not yet shown' ? 'open' : verdict);
@@ -43,12 +36,13 @@ export function renderClaimsPage(input: ClaimsPageInput): string {
       zh: '人们怎么说 ZooKeeper、Paxos 和 CAP',
     })}</h1>
 <p>${both({
-      en: `Here are ${claims.length} common claims that can be checked. Models of the protocols, simulations and real servers decide which of them are true.`,
+      en: `Here are ${claims.length} common claims that can be checked. Each verdict comes from a model of the protocol, from simulations, or from real servers.`,
       zh: `这里有 ${claims.length} 个可以检验的说法。哪些正确，由协议的模型、模拟和真实服务器决定。`,
     })}</p></header>
 ${problems(input.problems)}
 ${shown.length === 0 ? '' : leadList(shown, isBesidePlayground)}
 <section id="claims"><h2>${both({ en: 'All claims', zh: '全部说法' })}</h2>
+<p class="zh quiet" lang="zh-CN">证据中的图示、模型参数和运行记录直接取自程序的输出，因此保留英文。</p>
 ${filter(claims)}${chapters.map((one) => chapter(one, isBesidePlayground))}</section>
 <footer>${date.slice(0, 10)}${commit === null ? '' : ` · ${commit}`}</footer>`,
     scripts: languageScript,
@@ -60,10 +54,15 @@ function leadList(list: readonly Lead[], isBesidePlayground: boolean): Html {
     en: 'What many engineers believe, and what is true',
     zh: '常见的误解，以及事实',
   })}</h2>
-<ol>${list.map(({ claim, scene = sceneOf[claim], belief, truth }) => {
-    const evidence = html`<a href="#${claim}">${both({ en: 'See the evidence', zh: '查看证据' })}</a>`;
+<ol>${list.map(({ claim, scene = sceneOf[claim], belief, isSometimesTrue, truth }) => {
+    const verdict = isSometimesTrue
+      ? html`<b class="qualified">${both({ en: 'Not always.', zh: '不一定。' })}</b>`
+      : html`<b class="refuted">${both({ en: 'False.', zh: '错误。' })}</b>`;
+    const evidence = { en: `See the evidence (claim ${claim})`, zh: `查看证据（说法 ${claim}）` };
     return html`<li class="row"><h3>${both({ en: `“${belief.en}”`, zh: `“${belief.zh}”` })}</h3>
-<p>${both(truth)} ${isBesidePlayground && scene !== undefined ? sceneLink(scene) : evidence}</p></li>`;
+<p>${verdict}${both({ en: ` ${truth.en}`, zh: truth.zh })}
+<span class="links">${isBesidePlayground && scene !== undefined ? sceneLink(scene) : ''}
+<a href="#${claim}">${both(evidence)}</a></span></p></li>`;
   })}</ol></section>`;
 }
 
@@ -98,13 +97,13 @@ function claimRow(claim: PageClaim, isBesidePlayground: boolean): Html {
   const { id, says, verdict, isAsExpected, expected, remark } = claim;
   const { label, rest } = verdictWords(claim);
   const scene = sceneOf[id];
-  return html`<article class="claim row ${classOf(verdict)}" id="${id}"><h4>${both(says)}</h4>
+  return html`<article class="claim row ${classOf(verdict)}" id="${id}"><h4><span class="quiet">${id}</span> ${both(says)}</h4>
 <p><b>${both(label)}</b>${both({ en: ` ${rest.en}`, zh: rest.zh })}${isAsExpected ? '' : html` <b class="bad">Expected: ${expected}.</b>`}
 ${isBesidePlayground && scene !== undefined ? sceneLink(scene) : ''}</p>
 <details><summary>${evidenceWords(claim)}</summary>
 ${remark === undefined || remark === rest ? '' : html`<p>${both(remark)}</p>`}
 <p class="quiet">${both({ en: `Claim ${id} is from:`, zh: `说法 ${id} 出自：` })} ${sourceLine(claim)}</p>
-${claim.groups.map(group)}${recordedList(claim.recorded)}</details></article>`;
+${claim.groups.map((one) => group(id, one))}${recordedList(claim.recorded)}</details></article>`;
 }
 
 function evidenceWords({ groups, recorded }: PageClaim): Html {
@@ -123,34 +122,9 @@ function sourceLine({ sources, sourceNote }: PageClaim): string {
     .concat('.');
 }
 
-function group({ title, says, findings }: PageGroup): Html {
+function group(claim: string, { title, says, findings }: PageGroup): Html {
   if (findings.length === 0) return html``;
   return html`<div><h5>${both(title)}</h5>
 ${says === undefined ? '' : html`<p>${both(says)}</p>`}
-${findings.map(findingRow)}</div>`;
-}
-
-const marks = {
-  yes: ['✓', 'holds'],
-  no: ['✕', 'refuted'],
-  unknown: ['?', 'undecided'],
-  missing: ['○', 'open'],
-} as const;
-
-/** `oneBelievesThatItHolds` as words. */
-const spoken = (text: string): string =>
-  text.replace(/\b[a-z]+(?:[A-Z][a-z]*)+\b/g, (name) =>
-    name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`),
-  );
-
-function findingRow({ check, answer, scope, detail, trace }: PageFinding): Html {
-  const [mark, kind] = marks[answer];
-  return html`<div class="finding"><span class="mark ${kind}" title="${answer}">${mark}</span>
-<div>${spoken(check)} <span class="quiet">— ${detail}</span><br><code class="quiet">${scope}</code>
-${
-  trace === undefined
-    ? ''
-    : html`<details><summary>${spoken(trace.title)}, in ${trace.steps.length} steps</summary>
-${traceChart(trace)}</details>`
-}</div></div>`;
+${findings.map((finding) => findingRow(claim, finding))}</div>`;
 }

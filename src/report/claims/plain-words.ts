@@ -10,7 +10,7 @@ const sameParent: PageSentence = {
 };
 
 const lastState: PageSentence = {
-  en: 'the last state is enough for you: changes before the client watches again are not reported one by one.',
+  en: 'you only need the latest state: changes before the client sets its watch again are not reported one by one.',
   zh: '只需要最后的状态：客户端再次监听之前的变化不会逐一报告。',
 };
 
@@ -25,7 +25,7 @@ export const plainWords: Readonly<Record<string, PageSentence>> = {
     zh: '表决者重启后仍记得承诺过和接受过什么，所以两者都要写入磁盘。',
   },
   P9: {
-    en: 'the stamp is a round number with the server’s id; two clocks can show the same time.',
+    en: 'the timestamp is a round number with the server’s id; two clocks can show the same time.',
     zh: '时间戳是轮次加服务器编号；两个时钟可能显示同样的时间。',
   },
   Q1: {
@@ -37,7 +37,7 @@ export const plainWords: Readonly<Record<string, PageSentence>> = {
     zh: '只计算能够提交的领导者；旧的领导者可能一度仍以为自己在领导。',
   },
   Q6: {
-    en: 'The old leader answers until it notices that it has lost the majority, after some seconds.',
+    en: 'The old leader keeps responding for a few seconds, until it notices that it has lost the majority.',
     zh: '旧的领导者会一直回答，直到几秒后发现自己失去了多数派。',
   },
   Q7: {
@@ -75,23 +75,23 @@ export const plainWords: Readonly<Record<string, PageSentence>> = {
     zh: '时钟的快慢基本准确：上限是 syncLimit 加会话超时。',
   },
   G6: {
-    en: 'A server answers reads from its own copy, which may be old, even after sync. A client that has just written reads its own write or a newer one.',
+    en: 'A server handles reads from its own copy, which may be stale, even after sync. A client that has just written reads its own write or a newer one.',
     zh: '服务器用自己的副本回答读取，数据可能是旧的，sync 之后也一样。刚写入过的客户端会读到自己写的值，或者更新的值。',
   },
   C3: {
-    en: 'C is about writes; a server that was just cut off still answers reads, perhaps with old data.',
+    en: 'C is about writes; a server that was just cut off still serves reads, perhaps with stale data.',
     zh: 'C 指的是写入；刚被隔离的服务器仍会回答读取，数据可能是旧的。',
   },
   C4: {
-    en: 'This was tested with a registry of this project that has Eureka’s API, not with Eureka itself.',
+    en: 'This was tested with this project’s own implementation of Eureka’s API, not with Eureka itself.',
     zh: '测试对象是本项目中采用 Eureka 接口的注册中心，不是 Eureka 本身。',
   },
   C5: {
-    en: 'Each instance has one of the two. This was tested with a registry of this project that has Nacos’ API, not with Nacos itself.',
+    en: 'Each instance has one of the two. This was tested with this project’s own implementation of Nacos’ API, not with Nacos itself.',
     zh: '每个实例只能二选一。测试对象是本项目中采用 Nacos 接口的注册中心，不是 Nacos 本身。',
   },
   B4: {
-    en: 'every key is read; the others stay different.',
+    en: 'every key is read; keys that nobody reads stay inconsistent.',
     zh: '每个键都被读到；其余的键仍不一致。',
   },
   B5: { en: 'no hint is lost before it is delivered.', zh: '暂存的提示在送达之前没有丢失。' },
@@ -114,7 +114,7 @@ export const plainWords: Readonly<Record<string, PageSentence>> = {
     zh: '那台服务器属于多数派，而且不落后于客户端已经看到的数据。',
   },
   D13: {
-    en: 'The ids must not rest on the clock alone, because it can go back.',
+    en: 'The ids must not depend on the clock alone, because a clock can jump backwards.',
     zh: '编号不能只依赖时钟，因为时钟可能回拨。',
   },
   D14: lastState,
@@ -128,7 +128,7 @@ export const plainWords: Readonly<Record<string, PageSentence>> = {
   },
   R7: sameParent,
   R8: {
-    en: 'The last configuration does; those in between may be skipped.',
+    en: 'The latest configuration always arrives, but earlier versions may be skipped.',
     zh: '最后的配置一定会到达；中间的可能被跳过。',
   },
   R11: {

@@ -1,5 +1,7 @@
 /** The scene of the playground that shows a claim, by the claim's id. */
 export const sceneOf: Readonly<Record<string, string>> = {
+  P6: 'paxos-duel',
+  P10: 'paxos-adopts-a-value',
   Q1: 'one-more-and-one-more',
   Q2: 'four-cut-in-half',
   Q3: 'half-is-enough',
@@ -16,4 +18,5 @@ export const sceneOf: Readonly<Record<string, string>> = {
   C2: 'cut-the-leader-off',
   C3: 'old-read',
   D3: 'power-off',
+  R1: 'sleeping-lock-holder',
 };

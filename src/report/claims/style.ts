@@ -28,6 +28,7 @@ ol{list-style:none;margin:0;padding:0}
 #leads h3{font-size:19px;line-height:1.35}
 #leads p{font-size:17px}
 .scene,#leads a{display:block;width:fit-content;margin-top:4px;text-underline-offset:3px}
+.links{display:flex;flex-wrap:wrap;gap:0 24px}
 .scene::after{content:" →"}
 fieldset{display:flex;flex-wrap:wrap;gap:8px;border:0;margin:0;padding:0}
 legend{position:absolute;clip-path:inset(50%)}
@@ -44,7 +45,7 @@ ${filters}
 .chapter>h3{font-size:18px;margin:0 0 12px}
 .claim{scroll-margin-top:16px}
 .claim h4{font-size:15px;font-weight:400}
-.claim>p>b:first-child{color:var(--tone)}
+.row>p>b:first-child{color:var(--tone)}
 .claim{container-type:inline-size;grid-template-rows:auto 1fr}
 .claim h4{grid-row:span 2}
 .claim details{min-width:0}
@@ -68,7 +69,8 @@ ${filters}
 .lane{stroke:var(--line);stroke-width:2}
 .lane-name{font-weight:700}
 .rule{stroke:var(--line);stroke-dasharray:2 4}
-.drawing .number,.change{fill:var(--quiet)}
+.variables{list-style:decimal;padding-left:28px;overflow-wrap:anywhere}
+.drawing .number{fill:var(--quiet)}
 .arrow{stroke:var(--accent);stroke-width:1.6}
 .head,.dot{fill:var(--accent)}
 .message,.note{paint-order:stroke;stroke:var(--page);stroke-width:4px}

@@ -1,6 +1,6 @@
 /**
  * A behaviour as a sequence chart: one lane per participant, time downwards, an arrow for each message, and a
- * dot for a step without a message. The name of each step and its changes are beside it. Static SVG.
+ * dot for a step without a message. The name of each step is beside it. Static SVG.
  */
 import { required } from '../../base/assert.ts';
 import { type Html, html } from '../html.ts';
@@ -56,19 +56,17 @@ function frameOf(steps: readonly PageStep[]): Frame {
 }
 
 function wordsWidth(steps: readonly PageStep[]): number {
-  const longest = Math.max(...steps.flatMap((step) => [step.step, ...step.changes]).map(lengthOf));
+  const longest = Math.max(...steps.map(({ step }) => step.length));
   return Math.min(WORDS_MAX, Math.max(LOOP_WORDS, longest)) * CHARACTER_WIDTH;
 }
 
-const lengthOf = (text: string): number => text.length;
 const LOOP_WORDS = 48;
 
 const laneX = ({ lanes, laneWidth }: Frame, lane: string): number =>
   NUMBER_WIDTH + lanes.indexOf(lane) * laneWidth + Math.min(60, laneWidth / 2);
 
-function stepHeight({ arrows, changes }: PageStep): number {
-  const words = (1 + Math.max(1, changes.length)) * LINE_HEIGHT;
-  return Math.max(arrows.length * ARROW_HEIGHT, words) + STEP_PADDING;
+function stepHeight({ arrows }: PageStep): number {
+  return Math.max(1, arrows.length) * ARROW_HEIGHT + STEP_PADDING;
 }
 
 function laneLine(frame: Frame, lane: string, height: number): Html {
@@ -78,15 +76,10 @@ function laneLine(frame: Frame, lane: string, height: number): Html {
 }
 
 function drawStep(frame: Frame, step: PageStep, number: number, top: number): Html {
-  const words = [step.step, ...(step.changes.length === 0 ? ['changes nothing'] : step.changes)];
   return html`<line class="rule" x1="0" x2="100%" y1="${top}" y2="${top}"/>
 <text class="number" x="22" y="${top + 20}" text-anchor="end">${number}</text>
 ${step.arrows.map((arrow, index) => drawArrow(frame, arrow, top + 20 + index * ARROW_HEIGHT))}
-${words.map((text, index) => {
-  const y = top + 18 + index * LINE_HEIGHT;
-  const kind = index === 0 ? 'action' : 'change';
-  return html`<text class="${kind}" x="${frame.wordsLeft}" y="${y}">${clipped(text)}</text>`;
-})}`;
+<text class="action" x="${frame.wordsLeft}" y="${top + 22}">${clipped(step.step)}</text>`;
 }
 
 function clipped(text: string): Html {
@@ -111,7 +104,7 @@ function drawArrow(frame: Frame, { from, to, text }: PageArrow, y: number): Html
 function drawLoop(frame: Frame, loopsTo: number, y: number): Html {
   const text =
     loopsTo === 0
-      ? 'and all of it again, for ever'
-      : `and from here on as after step ${loopsTo}, for ever`;
+      ? 'all steps repeat forever'
+      : `repeats forever from the state after step ${loopsTo}`;
   return html`<text class="action" x="${frame.wordsLeft}" y="${y}">↻ ${text}</text>`;
 }

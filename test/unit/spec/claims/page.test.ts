@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { chapters, claims, judgeClaim, ModelRunner } from '../../../../spec/claims/index.ts';
 import { claimsPageInput } from '../../../../src/cli/commands/claims/claims-page.ts';
@@ -6,10 +7,13 @@ import {
   claimLines,
   differenceOf,
 } from '../../../../src/cli/commands/claims/claims-text.ts';
+import { questionOf } from '../../../../src/report/claims/finding-row.ts';
+import type { PageFinding } from '../../../../src/report/claims/input.ts';
 import { leads } from '../../../../src/report/claims/leads.ts';
 import { renderClaimsPage } from '../../../../src/report/claims/page.ts';
 import { plainWords } from '../../../../src/report/claims/plain-words.ts';
 import { sceneOf } from '../../../../src/report/claims/scenes.ts';
+import { stories } from '../../../../src/report/claims/stories.ts';
 import { verdictWords } from '../../../../src/report/claims/words.ts';
 
 const judgements = claims
@@ -50,6 +54,22 @@ test('the words for readers are about claims that exist', () => {
     ...leads.map((one) => one.claim),
   ];
   expect(named.filter((id) => !ids.has(id))).toEqual([]);
+});
+
+test('every saved question has a Chinese text, and every story describes one saved counterexample', () => {
+  const folder = new URL('../../../../spec/claims/golden/', import.meta.url);
+  const traces: string[] = [];
+  for (const file of readdirSync(folder)) {
+    const saved = JSON.parse(readFileSync(new URL(file, folder), 'utf8'));
+    for (const { check, answer, trace } of Object.values<PageFinding[]>(saved.findings).flat()) {
+      expect(questionOf(check).zh.replace(/Master|observer/g, ''), check).not.toMatch(/[a-z]{3}/);
+      if (answer === 'no' && trace !== undefined)
+        traces.push(`${file.replace('.json', '')} ${trace.steps.length}`);
+    }
+  }
+  for (const key of Object.keys(stories)) {
+    expect(traces.filter((one) => one === key)).toEqual([key]);
+  }
 });
 
 test('words that were written for another verdict are not used', () => {
