@@ -52,6 +52,7 @@ export class Findings {
     const { looked } = this;
     const verdict = this.#verdict();
     const findings = Object.fromEntries(this.#counted);
+    const isCut = [...this.#byKind.values()].some((count) => count > MAX_ANOMALIES_PER_KIND);
     return produced(() => ({
       checker,
       verdict,
@@ -60,7 +61,7 @@ export class Findings {
       summary: this.#summary(verdict, items, good),
       anomalies: this.#anomalies,
       ...(this.#loss === undefined ? {} : { loss: this.#loss }),
-      ...(this.#byKind.size > 1 && { kinds: Object.fromEntries(this.#byKind) }),
+      ...((this.#byKind.size > 1 || isCut) && { kinds: Object.fromEntries(this.#byKind) }),
       ...(this.#counted.size > 0 ? { findings } : {}),
       ...(this.#excused.size > 0 ? { excused: Object.fromEntries(this.#excused) } : {}),
       ...(details === undefined ? {} : { details }),
@@ -103,9 +104,9 @@ export function describeResult({ verdict, summary, anomalies }: CheckResult): st
   return lines;
 }
 
-/** As the beginning of a sentence. A name such as `setData` or `nn3` keeps its letters. */
+/** As the beginning of a sentence. A name such as `setData`, `nn3` or `db-lose-reply` keeps its letters. */
 export function sentenceCase(text: string): string {
-  return text.replace(/^[a-z]+(?![A-Za-z0-9])/, (word) => {
+  return text.replace(/^[a-z]+(?![A-Za-z0-9-])/, (word) => {
     return word.charAt(0).toUpperCase() + word.slice(1);
   });
 }

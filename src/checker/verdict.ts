@@ -106,7 +106,7 @@ export interface CheckResult {
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
   readonly loss?: Loss;
-  /** The number of anomalies by kind, if there are several kinds. `anomalies` has only the first ones of each. */
+  /** The number of anomalies by kind, if there are several kinds or if `anomalies` does not have them all. It has only the first ones of each kind. */
   readonly kinds?: Readonly<Record<string, number>>;
   /** Counted findings that are allowed (stale plain reads …). */
   readonly findings?: Readonly<Record<string, number>>;
@@ -116,3 +116,14 @@ export interface CheckResult {
   readonly needs?: readonly string[];
   readonly details?: unknown;
 }
+
+/** The number of anomalies of each kind that a checker found, including those that it did not keep. */
+export function anomalyCounts({ kinds, anomalies }: CheckResult): Readonly<Record<string, number>> {
+  if (kinds !== undefined) return kinds;
+  const counts = new Map<string, number>();
+  for (const { kind } of anomalies) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  return Object.fromEntries(counts);
+}
+
+export const countAnomalies = (check: CheckResult): number =>
+  Object.values(anomalyCounts(check)).reduce((sum, count) => sum + count, 0);

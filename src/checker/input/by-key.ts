@@ -2,7 +2,7 @@
 
 import type { Operation } from '../history.ts';
 import { isRecord } from '../models/forms.ts';
-import { type CheckResult, mergeVerdicts } from '../verdict.ts';
+import { anomalyCounts, type CheckResult, mergeVerdicts } from '../verdict.ts';
 import { withLabel } from '../wording.ts';
 
 export type JudgeOperations = (operations: readonly Operation[]) => CheckResult;
@@ -56,6 +56,9 @@ function merged(results: readonly CheckResult[]): CheckResult {
   const looked = results.reduce((sum, result) => sum + result.looked, 0);
   const findings = totalOf(results.map((result) => result.findings));
   const details = totalOf(results.map((result) => result.details));
+  const anomalies = results.flatMap((result) => result.anomalies);
+  const hasKinds =
+    anomalies.length > MOST_ANOMALIES || results.some(({ kinds }) => kinds !== undefined);
   return {
     ...first,
     looked,
@@ -66,7 +69,8 @@ function merged(results: readonly CheckResult[]): CheckResult {
             `(${looked} ${first.items} in ${results.length} keys)`,
           )
         : `${first.summary} (${worst.length} of ${results.length} keys)`,
-    anomalies: results.flatMap(({ anomalies }) => anomalies).slice(0, MOST_ANOMALIES),
+    anomalies: anomalies.slice(0, MOST_ANOMALIES),
+    ...(hasKinds && { kinds: totalOf(results.map(anomalyCounts)) as Record<string, number> }),
     ...(findings === undefined ? {} : { findings: findings as Record<string, number> }),
     ...(details === undefined ? {} : { details }),
   };

@@ -155,9 +155,10 @@ function collect(
     }
     if (endOf(add) < knownAt(element)) element.knownBy = add;
   }
+  const duplicates = new ByValue<true>();
   let previous: Operation | undefined;
   for (const read of reads.toSorted((a, b) => a.invoke.index - b.invoke.index)) {
-    noteRead(findings, elements, read, previous);
+    noteRead(findings, elements, duplicates, read, previous);
     previous = read;
   }
   for (const element of elements.values())
@@ -165,10 +166,11 @@ function collect(
   return elements;
 }
 
-/** `previous` is the read that began just before this one. */
+/** `previous` is the read that began just before this one. A value in `duplicates` has been reported, and later reads only repeat it. */
 function noteRead(
   findings: Findings,
   elements: ByValue<Element>,
+  duplicates: ByValue<true>,
   read: Operation,
   previous: Operation | undefined,
 ): void {
@@ -177,8 +179,11 @@ function noteRead(
   const listing = (value: unknown): string => `${operationText(read)} lists ${nameOf(value)}`;
   for (const value of listOf(read.completion?.value)) {
     const element = elements.get(value);
-    if (element === undefined ? strangers.get(value) : element.present === read)
+    const isRepeated = element === undefined ? strangers.get(value) : element.present === read;
+    if (isRepeated && duplicates.get(value) === undefined) {
+      duplicates.set(value, true);
       findings.add(duplicate('element-twice', `${listing(value)} twice`, element?.add, read));
+    }
     if (element === undefined) {
       strangers.set(value, true);
       const message = `${listing(value)}, which was not added`;

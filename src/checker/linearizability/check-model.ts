@@ -1,6 +1,6 @@
 /** The linearizability of paired operations as one check of a run: every violation in one sentence. */
 
-import { formatCount } from '../../base/counted.ts';
+import { counted, formatCount } from '../../base/counted.ts';
 import type { NodeWord } from '../../base/node-word.ts';
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/model.ts';
@@ -55,7 +55,7 @@ export function checkModel(
           return { ...base, verdict: 'not-exercised', summary };
         }
         const keys = result.partitions.length;
-        const summary = `All ${formatCount(looked)} operations are linearizable, in ${keys} keys`;
+        const summary = `${looked === 1 ? 'The only operation is' : `All ${formatCount(looked)} operations are`} linearizable, in ${counted(keys, 'key')}`;
         return { ...base, verdict: 'pass', summary };
       }
     }

@@ -35,7 +35,19 @@ export function upgradeTexts(stored: RunResult): RunResult {
     };
     return { ...added, ...anomaly, message };
   };
-  return mapList(result, 'checks', (check) => mapList(check, 'anomalies', upgradeAnomaly));
+  return mapList(result, 'checks', (check) =>
+    withKinds(mapList(check, 'anomalies', upgradeAnomaly)),
+  );
+}
+
+/** Before 0.5.0, if a check had one kind of anomaly and kept only some of them, only its summary had their number. */
+function withKinds(check: unknown): unknown {
+  if (!isObject(check) || typeof check.summary !== 'string' || !Array.isArray(check.anomalies))
+    return check;
+  const [, count, kind = ''] = / \((\d+) × ([\w-]+)\)$/.exec(check.summary) ?? [];
+  return Number(count) > check.anomalies.length
+    ? { kinds: { [kind]: Number(count) }, ...check }
+    : check;
 }
 
 /** Up to 0.1.0 a check did not say what it tests. Only its system knows that: `properties` is by the name of the checker. */

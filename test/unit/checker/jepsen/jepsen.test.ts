@@ -56,6 +56,12 @@ describe('set-full', () => {
     expect(result.anomalies[2]?.message).toContain('1 is lost: it was known at');
   });
 
+  test('a duplicate counts once, however many reads show it', () => {
+    const read = ['read', [1, 1, 2, 2, 2]] as const;
+    const result = checkSetFull(sequence(['add', 1], ['add', 2], read, read, read));
+    expect(result.summary).toContain('(2 × element-twice)');
+  });
+
   test('staleness is a violation where asked for', () => {
     const steps = sequence(['add', 1], ['read', []], ['read', [1]]);
     expect(kinds(checkSetFull(steps, { isLinearizable: true }))).toEqual(['element-stale']);

@@ -58,6 +58,16 @@ test.each([
   expect(upgradeResult(upgraded)).toEqual(upgraded);
 });
 
+test('a check that kept only some of its anomalies gets their number', () => {
+  const check = {
+    summary: 'x is twice (141 × element-twice)',
+    anomalies: [{ message: 'x is twice' }],
+  };
+  const upgraded = upgradeResult({ checks: [check] });
+  expect(upgraded.checks).toEqual([{ ...check, kinds: { 'element-twice': 141 } }]);
+  expect(upgradeResult(upgraded)).toEqual(upgraded);
+});
+
 test('a group of violations gets its statement', () => {
   const failures = [{ verdict: 'violation', property: 'Two led', sentence: BUG_FIRST }];
   expect(upgradeJob({ reasons: [], failures }).failures[0].statement).toBe('1 and 2.');
