@@ -25,9 +25,11 @@ import {
   checkersSection,
   environmentSection,
   faultsSection,
+  findingsNote,
   goalsSection,
   operationsSection,
   replaySection,
+  scrollBox,
   whySection,
 } from './sections.ts';
 import { stepStyle, stepTable } from './step-table.ts';
@@ -109,12 +111,10 @@ ${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables
   }
   const { result } = input;
   const { checks, faults, goals, replay } = result;
-  const anomalies = checks.reduce((sum, check) => sum + check.anomalies.length, 0);
-  const failed = checks.filter((check) => check.anomalies.length > 0).length;
   const verified = faults.filter(hasCounted).length;
   const reached = goals.filter(({ count }) => count > 0).length;
   return html`${failureHeadline(input, failure, note)}${timelineSection(input, failure)}
-${folded('All findings', `${formatCount(anomalies)} by ${counted(failed, 'checker')}`, whySection(input))}
+${folded('All findings', findingsNote(result), whySection(input))}
 ${folded('Faults', `${verified} of ${faults.length} verified`, faultsSection(result))}
 ${folded('Checkers', formatCount(checks.length), checkersSection(result))}
 ${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(result))}
@@ -191,38 +191,39 @@ ${replaySection(result.replay)}${environmentSection(input)}`;
 function messagesPart({ messageTrace }: ReportInput): Html {
   if (messageTrace === undefined) return html``;
   const { omitted } = messageTrace;
-  return html`<details id="messages" class="script"><summary>See it happen: the messages, in slow motion at the violation</summary>
-<div class="canvas-box"><canvas role="img" aria-label="Nodes, clients and the messages between them; the list below holds the same messages"></canvas></div>
+  return html`<details id="messages" class="script"><summary>See it happen: an animation of the network messages</summary>
+<div class="canvas-box"><canvas role="img" aria-label="Nodes, clients and the messages between them; the list below has the same messages"></canvas></div>
 <div class="toolbar"><button>Play</button><input type="range" step="any" aria-label="Time"><output aria-live="off"></output></div>
 <div class="toolbar"><button name="earlier">← Fault or loss</button><button name="later">Fault or loss →</button>
 <button name="earlier" value="any">← Step</button><button name="later" value="any">Step →</button>
-<select aria-label="Whose messages"><option>all nodes</option></select><label><input type="checkbox"> calls of the test</label></div>
-<p class="caption"></p><div class="logs"></div>
-<p class="quiet">A dotted line is a cut, and ✕ is a message that never arrives.${omitted === 0 ? '' : ` Left out: ${counted(omitted, 'message')}, the farthest from the faults and the violation.`}</p></details>`;
+<select name="messages" autocomplete="off" aria-label="Show the messages of"><option>all nodes</option></select>
+<label><input name="calls" autocomplete="off" type="checkbox"> requests from the test</label></div>
+<p class="caption"></p><div id="example-messages" class="logs"></div><div id="traffic" class="logs"></div>
+<p class="quiet">A dotted line is a broken link, and ✕ is a message that never arrives.${omitted === 0 ? '' : ` The report omits ${counted(omitted, 'message')} far from the faults and the violation, so the search does not cover all messages.`}</p></details>`;
 }
 
-const overviewPart = html`<div class="script"><h3>The whole run <span class="quiet">click to move the window above</span></h3>
+const overviewPart = html`<div class="script"><h3>The whole run <span class="quiet">click to show that time in the timeline above</span></h3>
 <div class="canvas-box"><canvas id="overview" role="img" aria-label="Faults, lost writes, latency and rate over the whole run"></canvas></div></div>`;
 
 const logsPart = (
   word: NodeWord,
 ): Html => html`<div id="logs" class="script"><div class="toolbar"><h3>Logs at <output></output> <span class="quiet">click the timeline to choose a moment</span></h3>
-<select aria-label="Whose lines"><option value="">all ${word}s</option></select><label><input type="checkbox"> debug lines</label></div>
+<select name="logs" autocomplete="off" aria-label="Show the logs of"><option value="">all ${word}s</option></select><label><input name="debug" autocomplete="off" type="checkbox"> debug lines</label></div>
 <div class="logs"><div class="mono" tabindex="0"></div></div></div>`;
 
 function nodesPart({ plan, output = [], result: { nodeFiles } }: ReportInput): Html {
   const logs =
     output.length === 0
       ? ''
-      : html`, and its whole log is <code>servers/N/server.log</code> beside that folder`;
+      : html`. The complete log of node N is <code>servers/N/server.log</code>, next to that folder`;
   const files =
     nodeFiles === undefined
       ? ''
-      : html`<p id="node-files" class="quiet">The directory of each node N, with its data, is kept in <code>${nodeFiles}</code>${logs}.</p>`;
+      : html`<p id="node-files" class="quiet">The data directories of the nodes are saved in <code>${nodeFiles}</code>${logs}.</p>`;
   return html`${logsPart(nodeWordOf(plan))}${files}`;
 }
 
-/** With a failure the logs follow the picture, and the tools are folded. A behaviour has steps in place of a time axis. */
+/** With a failure, the timeline shows a part of the run, and an overview follows. A behaviour has steps instead of a time axis. */
 export function timelineSection(input: ReportInput, failure?: Failure, caption = html``): Html {
   const { history, plan } = input;
   if (plan.search !== undefined) {
@@ -240,54 +241,45 @@ ${failure === undefined ? '' : html`<li><b>✕ ${failure}</b></li>`}</ol></secti
       .notes('step')
       .map(({ value }) => value);
     return html`<section id="steps"><h2>The steps of ${plan.behaviour.title}</h2>${caption}
-<p class="quiet caption">An arrow is a message that the harness releases. After each step it compares the state of every server, and all
-held messages, with the model. ${input.protocol?.stepLegend ?? ''}</p>${stepTable(steps, plan.cluster.nodes)}</section>`;
+<p class="quiet caption">An arrow is a message that Umpire delivers. After each step, Umpire compares the state of every server, and all
+undelivered messages, with the model. ${input.protocol?.stepLegend ?? ''}</p>${stepTable(steps, plan.cluster.nodes)}</section>`;
   }
   const position = positionHeading(history, input.protocol);
+  const isLead = failure !== undefined;
   const canvas = html`<p class="unscripted">The timeline of ${counted(history.length, 'history entry', 'history entries')}
-is drawn with JavaScript. Everything below stands without it.</p>
+is drawn with JavaScript. The rest of the report works without JavaScript.</p>
 <p id="timeline-error" role="alert"></p>
 <div class="canvas-box script"><canvas id="timeline-canvas" role="img"
- aria-label="Faults, servers, operations per client, availability, latency and rate on one time axis; the tables below hold the same facts"></canvas><div id="marks"></div></div>`;
-  const minimap = html`<div class="canvas-box script"><canvas id="minimap" aria-hidden="true"></canvas></div>`;
-  const chosen = html`<div id="chosen" aria-live="polite"></div>`;
-  const tip = html`<div id="tip" hidden></div>`;
-  const hint = html`<p class="hint script"><kbd>wheel</kbd> zoom · <kbd>drag</kbd> zoom to a range ·
-<kbd>shift</kbd> <kbd>drag</kbd> move · <kbd>n</kbd> <kbd>p</kbd> next, previous anomaly ·
-<kbd>f</kbd> fit · <kbd>/</kbd> search, <kbd>enter</kbd> next match · over the names the page scrolls</p>`;
-  const list = html`<details class="script"><summary id="list-caption">Operations in the window</summary>
-<div class="scroll"><table><thead><tr><th>Invoked</th><th>Took</th><th>Client</th><th>Operation</th>
-<th>Outcome</th><th>Answer</th><th>Server</th>${position === undefined ? '' : html`<th>${position}</th>`}</tr></thead><tbody id="list-body"></tbody>
-</table></div></details>`;
-  if (failure === undefined) {
-    return html`<section id="timeline">${toolbar(input)}${caption}${minimap}${canvas}${hint}${chosen}${messagesPart(input)}${nodesPart(input)}${list}${tip}</section>`;
-  }
-  return html`<section id="timeline" class="lead">${canvas}${chosen}
-${nodesPart(input)}${messagesPart(input)}
-<details id="tools" class="script"><summary>Explore the timeline: zoom, search, other findings</summary>
-${toolbar(input, html`<button data-action="plots">Latency and rate of the window</button>`)}${minimap}${hint}${list}</details>
-${overviewPart}${tip}</section>`;
+ aria-label="Faults, servers, operations per client, availability, latency and rate on one time axis; the tables below have the same data"></canvas><div id="marks"></div></div>
+<div class="canvas-box script"><canvas id="minimap" aria-hidden="true"></canvas></div>
+<div id="chosen" aria-live="polite"></div>
+<p class="hint script"><kbd>wheel</kbd> zoom · <kbd>drag</kbd> zoom to a range · <kbd>shift</kbd> <kbd>drag</kbd> or <kbd>←</kbd> <kbd>→</kbd> move ·
+<kbd>n</kbd> <kbd>p</kbd> next or previous finding · <kbd>f</kbd> whole run · <kbd>/</kbd> search · <kbd>enter</kbd> next match
+${isLead ? html`· <label><input id="plots" name="plots" autocomplete="off" type="checkbox"> show latency and rate</label>` : ''}</p>`;
+  const table = html`<table><thead><tr><th class="number">Invoked</th><th class="number">Took</th><th class="number">Client</th><th>Operation</th>
+<th>Outcome</th><th>Response</th><th class="number">${sentenceCase(nodeWordOf(plan))}</th>${position === undefined ? '' : html`<th>${position}</th>`}</tr></thead><tbody id="list-body"></tbody></table>`;
+  return html`<section id="timeline"${isLead ? html` class="lead"` : ''}>${toolbar(input)}${caption}${canvas}${nodesPart(input)}${messagesPart(input)}
+<details class="script"><summary id="list-caption">Operations in the window</summary>${scrollBox('Operations in the window', table)}</details>
+${isLead ? overviewPart : ''}<div id="tip" hidden></div></section>`;
 }
 
-function toolbar({ result, history, protocol }: ReportInput, more = html``): Html {
+function toolbar({ result, history, protocol }: ReportInput): Html {
   const hasAnomalies = result.checks.some(({ anomalies }) => anomalies.length > 0);
   const hasPositions = protocol !== undefined && positionHeading(history, protocol) !== undefined;
   const example = hasPositions
     ? protocol.searchExample
-    : 'key:x client:4 server:2 f:write err:timeout outcome:info';
+    : 'key:x client:4 node:2 f:write err:timeout outcome:info';
+  const button = (key: string, text: string, name = text): Html =>
+    html`<button data-key="${key}" title="${name} (key: ${key})" aria-label="${name}">${text}</button> `;
+  const findings = [
+    button('p', '← Finding', 'Previous finding'),
+    button('n', 'Finding →', 'Next finding'),
+  ];
   return html`<div class="toolbar"><h2>Timeline</h2>
-<span class="script"><button data-action="fit" title="f">Fit</button>
-<button data-action="in" title="+" aria-label="Zoom in">+</button>
-<button data-action="out" title="-" aria-label="Zoom out">−</button>
-${
-  hasAnomalies
-    ? html`<button data-action="previous" title="p">← Anomaly</button>
-<button data-action="next" title="n">Anomaly →</button>`
-    : ''
-}${more}</span>
-<input class="script" id="search" type="search" spellcheck="false" autocomplete="off"
- aria-label="Search operations" placeholder="Search: ${example}">
-<output id="search-result" for="search"></output></div>`;
+<span class="script">${button('f', 'Whole run')}${button('+', '+', 'Zoom in')}${button('-', '−', 'Zoom out')}${hasAnomalies ? findings : ''}</span>
+<input class="script" id="search" name="search" type="search" spellcheck="false" autocomplete="off" aria-label="Search"
+ placeholder="Search operations, logs and messages" title="Type any words, or filters such as ${example}"></div>
+<output id="search-result" for="search"></output><div id="matches" class="mono"></div>`;
 }
 
 export function countOperations({ counts }: RunResult): number {
@@ -295,6 +287,6 @@ export function countOperations({ counts }: RunResult): number {
 }
 
 export function footer(): Html {
-  return html`<footer>Written by Umpire. One file, no network: keep it, mail it, attach it.
-<b>ok</b> happened, <b>fail</b> certainly did not happen, <b>info</b> may have happened.</footer>`;
+  return html`<footer>Written by Umpire. This report is a single file that works offline.
+An operation with the outcome <b>ok</b> took effect, one with <b>fail</b> did not, and one with <b>info</b> may have.</footer>`;
 }

@@ -1,10 +1,11 @@
-/** The parts of the page that stand without JavaScript. */
+/** The parts of the page that work without JavaScript. */
 
 import { counted, formatCount } from '../base/counted.ts';
 import { type NodeWord, nodeWordOf } from '../base/node-word.ts';
 import { violationsIn } from '../checker/findings.ts';
 import type { HistoryEntry } from '../checker/history.ts';
-import type { Anomaly, CheckResult } from '../checker/verdict.ts';
+import { sentenceCase } from '../checker/report.ts';
+import { type Anomaly, type CheckResult, countAnomalies } from '../checker/verdict.ts';
 import { availability } from '../harness/facts/answered.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import type { ProtocolView } from '../harness/interfaces/protocol-view.ts';
@@ -77,14 +78,34 @@ ${parts}</section>`;
 
 const hasAnomalies = ({ anomalies }: CheckResult): boolean => anomalies.length > 0;
 
+const listedOf = ({ anomalies }: CheckResult): number =>
+  Math.min(anomalies.length, ANOMALIES_LISTED_MAX);
+
+/** `141 from 1 checker, of which 20 are listed` */
+export function findingsNote({ checks }: RunResult): string {
+  const failed = checks.filter(hasAnomalies);
+  const found = failed.reduce((sum, check) => sum + countAnomalies(check), 0);
+  const listed = failed.reduce((sum, check) => sum + listedOf(check), 0);
+  const cut = listed < found ? `, of which ${formatCount(listed)} are listed` : '';
+  return `${formatCount(found)} from ${counted(failed.length, 'checker')}${cut}`;
+}
+
+/** `shown` findings of the checker come before this fold. */
 function moreAnomalies(check: CheckResult, cards: readonly Html[], shown: number): Html {
-  if (cards.length === 0) return html``;
-  const count = check.anomalies.length - shown;
-  const unlisted = count - cards.length;
-  const name = shown === 0 ? counted(count, 'anomaly', 'anomalies') : `${formatCount(count)} more`;
-  return html`<details class="more"><summary>${name} of ${check.checker}</summary>${cards}
-${unlisted > 0 ? html`<p class="quiet">… and ${formatCount(unlisted)} more, in the timeline and in <code>result.json</code>.</p>` : ''}
-</details>`;
+  const [found, saved, listed] = [countAnomalies(check), check.anomalies.length, listedOf(check)];
+  if (found === shown) return html``;
+  const name = counted(found - shown, shown === 0 ? 'finding' : 'more finding');
+  const others =
+    saved > listed
+      ? html` The timeline and <code>result.json</code> have ${formatCount(saved)}.`
+      : ' The others were counted, but not saved.';
+  const cut = html`<p class="quiet">This list has ${formatCount(listed)} of the checker's ${counted(found, 'finding')}.${others}</p>`;
+  return html`<details class="more"><summary>${name} from the checker “${check.checker}”</summary>${listed < found ? cut : ''}${cards}</details>`;
+}
+
+/** A wide table scrolls sideways. The box takes the focus, so that the arrow keys can scroll it. */
+export function scrollBox(name: string, table: Html): Html {
+  return html`<div class="scroll" tabindex="0" role="group" aria-label="${name}">${table}</div>`;
 }
 
 function anomalyCard(
@@ -114,17 +135,18 @@ function anomalyCard(
   return html`<article class="anomaly" id="anomaly-${number + 1}">
 <header><span class="flag">${number + 1}</span><h3>${anomaly.kind}</h3>
 <span class="quiet">${check.checker}</span>
-<button class="script" data-anomaly="${number}">Show in timeline</button></header>
+<a class="script" href="#finding=${number + 1}">Show in timeline</a></header>
 <p class="message">${anomaly.message}</p>
 <p class="facts">${facts.map((fact) => html`<span>${fact}</span>`)}</p>
 ${anomaly.story === undefined ? '' : html`<pre class="story">${anomaly.story.join('\n')}</pre>`}
-${rows.length === 0 ? '' : operationTable(rows, protocol)}
+${rows.length === 0 ? '' : operationTable(rows, word, protocol)}
 ${shown.size > rows.length ? html`<p class="quiet">… and ${counted(shown.size - rows.length, 'more operation')}.</p>` : ''}
 </article>`;
 }
 
 function operationTable(
   operations: readonly ReportOperation[],
+  word: NodeWord,
   protocol: ProtocolView | undefined,
 ): Html {
   const completions = operations.map(({ completion }) => completion);
@@ -133,10 +155,13 @@ function operationTable(
     heading === undefined
       ? ''
       : html`<td><code>${positionOf(completion, protocol) ?? '—'}</code></td>`;
-  return html`<div class="scroll"><table class="operations"><thead><tr><th class="number">Invoked</th>
+  return scrollBox(
+    'Operations of the finding',
+    html`<table class="operations"><thead><tr><th class="number">Invoked</th>
 <th class="number">Took</th><th class="number">Client</th><th>Operation</th><th>Outcome</th>
-<th class="number">Server</th>${heading === undefined ? '' : html`<th>${heading}</th>`}<th class="number">Index</th></tr></thead>
-<tbody>${operations.map((operation) => operationRow(operation, positionCell(operation)))}</tbody></table></div>`;
+<th class="number">${sentenceCase(word)}</th>${heading === undefined ? '' : html`<th>${heading}</th>`}<th class="number">Index</th></tr></thead>
+<tbody>${operations.map((operation) => operationRow(operation, positionCell(operation)))}</tbody></table>`,
+  );
 }
 
 function operationRow(
@@ -173,14 +198,15 @@ export function checkersSection(result: RunResult): Html {
     return html`<tr><th scope="row">${check.checker}${
       check.promise === undefined ? '' : html`<br><span class="quiet">${check.promise}</span>`
     }</th><td>${verdictBadge(check.verdict)}</td>
-<td class="number">${formatCount(check.looked)}</td><td>${check.items}</td>
-${hasTimes ? html`<td class="number">${ms === undefined ? '—' : (ms / 1000).toFixed(2)}</td>` : ''}
-<td>${check.summary}${countsLine('Allowed, counted', allowed)}${countsLine('Excused', Object.entries(excused))}</td></tr>`;
+<td class="number">${formatCount(countAnomalies(check))}</td><td>${check.items}: ${formatCount(check.looked)}</td>
+${hasTimes ? html`<td class="number">${ms === undefined ? '—' : (ms / 1000).toFixed(2)}</td>` : ''}</tr>
+<tr class="continued"><td colspan="${hasTimes ? 5 : 4}">${check.summary}${countsLine('Allowed', allowed)}${countsLine('Not counted as violations', Object.entries(excused))}</td></tr>`;
   });
-  return html`<section id="checkers"><h2>Checkers</h2><div class="scroll"><table>
-<thead><tr><th>Checker</th><th>Verdict</th><th class="number">Looked at</th><th>Items</th>
-${hasTimes ? html`<th class="number">Seconds</th>` : ''}<th>Summary</th></tr></thead>
-<tbody>${rows}</tbody></table></div>${notJudgedList(result)}</section>`;
+  const table = html`<table>
+<thead><tr><th>Checker</th><th>Verdict</th><th class="number">Findings</th><th>What it checked</th>
+${hasTimes ? html`<th class="number">Seconds</th>` : ''}</tr></thead>
+<tbody>${rows}</tbody></table>`;
+  return html`<section id="checkers"><h2>Checkers</h2>${scrollBox('Checkers', table)}${notJudgedList(result)}</section>`;
 }
 
 function countsLine(title: string, counts: readonly (readonly [string, number])[]): Html | string {
@@ -192,7 +218,7 @@ function countsLine(title: string, counts: readonly (readonly [string, number])[
 function notJudgedList({ notJudged = {} }: RunResult): readonly Html[] {
   return [...new Set(Object.values(notJudged))].map((reason) => {
     const names = Object.keys(notJudged).filter((name) => notJudged[name] === reason);
-    return html`<p class="quiet">Not judged (${reason}): ${names.join(', ')}.</p>`;
+    return html`<p class="quiet">Not checked (${reason}): ${names.join(', ')}.</p>`;
   });
 }
 
@@ -205,20 +231,24 @@ function step(fault: FaultRecord, time: number | undefined, name: string): Html 
 
 export function faultsSection(result: RunResult): Html {
   const rows = result.faults.map(
-    (fault) => html`<tr><th scope="row">${fault.kind}<br><span class="quiet">${fault.id}</span></th>
+    (fault) => html`<tr><th scope="row">${fault.kind} <span class="quiet">${fault.id}</span></th>
 <td>${fault.nodes.join(', ') || '—'}</td>${step(fault, fault.requested, 'requested')}
 ${step(fault, fault.applied, 'applied')}${step(fault, fault.verified, 'verified')}
 ${step(fault, fault.healed, 'healed')}${step(fault, fault.healVerified, 'verified healed')}
-<td class="number">${formatCount(fault.overlappedOperations)}</td><td>${fault.evidence}</td></tr>`,
+<td class="number">${formatCount(fault.overlappedOperations)}</td></tr>
+<tr class="continued"><td colspan="8">${fault.evidence === '' ? '' : `Evidence: ${fault.evidence}`}</td></tr>`,
   );
   return html`<section id="faults"><h2>Faults</h2>
 ${
   rows.length === 0
     ? html`<p class="quiet">No fault was injected in this run.</p>`
-    : html`<div class="scroll"><table><thead><tr><th>Fault</th><th>Servers</th>
+    : scrollBox(
+        'Faults',
+        html`<table><thead><tr><th>Fault</th><th>Nodes</th>
 <th class="number">Requested</th><th class="number">Applied</th><th class="number">Verified</th>
 <th class="number">Healed</th><th class="number">Heal verified</th>
-<th class="number">Operations during it</th><th>Evidence</th></tr></thead><tbody>${rows}</tbody></table></div>`
+<th class="number">Overlapping operations</th></tr></thead><tbody>${rows}</tbody></table>`,
+      )
 }
 ${notInjectedList(result.notInjected)}</section>`;
 }
@@ -226,7 +256,7 @@ ${notInjectedList(result.notInjected)}</section>`;
 export function notInjectedList(reasons: RunResult['notInjected']): Html {
   const rows = Object.entries(reasons);
   if (rows.length === 0) return html``;
-  return html`<h3>Not injected here</h3><dl class="facts-list">${rows.map(
+  return html`<h3>Faults that could not be injected</h3><dl class="facts-list">${rows.map(
     ([name, reason]) => html`<dt>${name}</dt><dd>${reason}</dd>`,
   )}</dl>`;
 }
@@ -245,9 +275,12 @@ export function goalsSection(result: Pick<RunResult, 'goals'>, id = 'goals'): Ht
   return html`<section id="${id}"><h2>Goals</h2><p>${
     missed === 0
       ? `All ${counted(goals.length, 'goal')} reached.`
-      : `${formatCount(goals.length - missed)} of ${counted(goals.length, 'goal')} reached; what was not exercised comes first.`
-  }</p><div class="scroll"><table class="compact"><thead><tr><th>Goal</th><th>State</th><th class="number">Times</th></tr>
-</thead><tbody>${rows}</tbody></table></div></section>`;
+      : `${formatCount(goals.length - missed)} of ${counted(goals.length, 'goal')} reached. The goals that were not reached are listed first.`
+  }</p>${scrollBox(
+    'Goals',
+    html`<table class="compact"><thead><tr><th>Goal</th><th>State</th><th class="number">Times</th></tr>
+</thead><tbody>${rows}</tbody></table>`,
+  )}</section>`;
 }
 
 export function operationsSection(input: ReportInput): Html {
@@ -261,12 +294,15 @@ export function operationsSection(input: ReportInput): Html {
   return html`<section id="operations"><h2>Operations</h2>${
     share === null
       ? html`<p class="quiet">No operation completed.</p>`
-      : html`<p>${formatShare(share)} of the completed operations were answered; the longest time
-without any answer was ${formatDuration(longestGapNs)}, from ${formatTime(gapStart)} on.</p>`
-  }<div class="scroll"><table class="compact"><thead><tr><th>Operation</th><th class="number">ok</th>
+      : html`<p>${formatShare(share)} of the completed operations got a response. The longest time
+without any response was ${formatDuration(longestGapNs)}, starting at ${formatTime(gapStart)}.</p>`
+  }${scrollBox(
+    'Operations',
+    html`<table class="compact"><thead><tr><th>Operation</th><th class="number">ok</th>
 <th class="number">fail <span class="quiet">did not happen</span></th>
 <th class="number">info <span class="quiet">may have happened</span></th></tr></thead>
-<tbody>${rows}</tbody></table></div></section>`;
+<tbody>${rows}</tbody></table>`,
+  )}</section>`;
 }
 
 export function replaySection(commands: readonly string[]): Html {
@@ -279,7 +315,7 @@ export function environmentSection(input: ReportInput): Html {
   const facts: [string, string][] = [
     ['seed', result.seed],
     ['plan hash', result.planHash],
-    ['trace hash', result.traceHash ?? 'none: only the simulation has one'],
+    ['trace hash', result.traceHash ?? 'none (only simulated runs have a trace hash)'],
     ['commit', result.commit ?? 'unknown'],
     ['date', result.date],
     ['result version', String(result.v)],
@@ -306,5 +342,5 @@ function planExcerpt(text: string): Html {
   const excerpt = html`<pre class="plan">${new Html(escapeText(text.slice(0, PLAN_TEXT_MAX)))}</pre>`;
   if (text.length <= PLAN_TEXT_MAX) return excerpt;
   return html`${excerpt}
-<p class="quiet">Cut here; <code>plan.json</code> beside this file has the rest.</p>`;
+<p class="quiet">The plan is truncated here. The complete plan is in <code>plan.json</code>, next to this report.</p>`;
 }

@@ -16,7 +16,7 @@ export function stepTable(steps: readonly ComparedStep[], nodes: number): Html {
 <th>The model's step</th><td class="sign"></td><th>What the servers did</th></tr></thead><tbody>${shown}</tbody></table>`;
   const earlier = steps.findIndex(({ differences }) => differences !== undefined) - LEAD_STEPS;
   if (earlier <= 0) return table(rows);
-  return html`<details><summary>${counted(earlier, 'earlier step')}, all followed</summary>${table(rows.slice(0, earlier))}</details>
+  return html`<details><summary>${counted(earlier, 'earlier step')}, without any difference</summary>${table(rows.slice(0, earlier))}</details>
 ${table(rows.slice(earlier))}`;
 }
 

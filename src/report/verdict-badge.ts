@@ -15,11 +15,11 @@ export const verdictWord: Readonly<Record<AnyVerdict, string>> = {
 
 /** Explains each verdict to a reader who sees it for the first time. */
 export const verdictMeaning: Readonly<Record<AnyVerdict, string>> = {
-  pass: 'Every checker looked at evidence and found nothing wrong; every required goal was reached.',
+  pass: 'Every checker had data to check and found no violation, and every required goal was reached.',
   violation: 'The system broke a property that this run checked.',
-  unknown: 'The run ended before it could be judged completely. This is not a pass.',
+  unknown: 'The run ended before it could be checked completely. This is not a pass.',
   'not-exercised':
-    'Nothing wrong was seen, but something required never happened. This is not a pass.',
+    'No violation was found, but something that the test requires never happened. This is not a pass.',
   'harness-error': 'The test itself cannot be trusted: a fault or a part of the harness failed.',
 };
 
@@ -62,7 +62,7 @@ export function verdictTitle({
 }
 
 export const plantedMeaning =
-  'The sources of this run held a bug on purpose, to test the harness. Its findings say nothing about the real servers.';
+  'A bug was added to the source code for this run, to test the harness. Its findings say nothing about the real servers.';
 
 /** For a run with planted bugs, in which a violation is the expected result. */
 export function plantedBadge(verdict: AnyVerdict): Html {

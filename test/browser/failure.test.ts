@@ -228,8 +228,8 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
       `8.000 s node 1 ${text}`,
     ]);
     expect(await player.textContent()).not.toContain('GET /role');
-    await player.getByLabel('calls of the test').check();
-    expect(await player.textContent()).toMatch(/GET \/role.*Left out: 7 messages/s);
+    await player.getByLabel('requests from the test').check();
+    expect(await player.textContent()).toMatch(/GET \/role.*omits 7 messages/s);
     await player.locator('select').selectOption('node 2');
     expect(await player.textContent()).not.toContain('GET /role');
     expect(await page.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
@@ -301,7 +301,8 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
       '8.990 s server 2 warn slow line=99',
     ]);
     expect(await page.textContent('#logs')).not.toContain('line=0');
-    await page.getByRole('button', { name: 'earlier lines' }).click();
+    await page.getByRole('button', { name: 'earlier lines' }).press('Enter');
+    expect(await page.textContent('#logs :focus')).toMatch(/ slow line=\d+$/);
     expect(await page.textContent('#logs p')).toBe('7.500 s partition-halves of server 1 begins');
     await page.selectOption('#logs select', 'server 1');
     await page.getByLabel('debug lines').check();

@@ -162,17 +162,14 @@ describe.skipIf(chromiumPath === undefined)('report in a browser', () => {
     await page.keyboard.press('/');
     await page.keyboard.type('client:3 f:write outcome:ok');
     const result = page.locator('#search-result');
-    await expect.poll(() => result.textContent()).toMatch(/^\d+ matches$/);
+    await expect.poll(() => result.textContent()).toMatch(/^[\d,]+ matches /);
     await page.keyboard.press('Enter');
-    expect(await result.textContent()).toMatch(/^1 of \d+$/);
+    expect(await result.textContent()).toMatch(/^1 of [\d,]+ matches /);
     expect(await page.locator('#chosen').textContent()).toMatch(/write \/r\/\d.*client3/);
-    expect(page.url()).toMatch(/#op=\d+$/);
+    expect(page.url()).toMatch(/&op=\d+&search=/);
 
-    // The first leaves the search, the second forgets the violation that the page opened with.
+    // The page opened with the first finding.
     await page.keyboard.press('Escape');
-    await page.keyboard.press('Escape');
-    await page.keyboard.press('n');
-    expect(await page.locator('#chosen').textContent()).toContain('acknowledged-write-lost');
     await page.keyboard.press('n');
     expect(await page.locator('#chosen').textContent()).toContain('non-linearizable');
     await page.keyboard.press('p');
@@ -183,8 +180,7 @@ describe.skipIf(chromiumPath === undefined)('report in a browser', () => {
 
   it('follows a link to an operation and says when a search makes no sense', async () => {
     const page = await open(`${url(200)}#op=20`);
-    expect(await page.locator('#chosen').textContent()).toContain('Chosen operation');
-    await page.click('#tools > summary');
+    expect(await page.locator('#chosen').textContent()).toContain('history index20 → ');
     await page.fill('#search', 'client:four');
     expect(await page.locator('#search-result').textContent()).toContain('is not a number');
     await page.fill('#search', 'nothing-has-this');

@@ -1,15 +1,22 @@
-/** Boots the page's script: unpacks the data, and ties the canvas to pointer, keys, search and links. */
+/** Starts the page's script: unpacks the data, draws the page's state, and lets the pointer, the keys and the links change it. */
 import type { Payload } from '../payload.ts';
-import { Chart, type Hit } from './chart.ts';
-import { fillFacts, fillList, hitFacts, operationFacts } from './details.ts';
+import { addressOf, linkTo } from './address.ts';
+import { Chart } from './chart.ts';
+import { choosing, revealing } from './choices.ts';
+import { detailsOf, fillList, showDetails } from './details.ts';
 import { Logs } from './logs.ts';
 import { Marks } from './marks.ts';
 import { playMessages } from './message-player.ts';
 import { Minimap } from './minimap.ts';
 import { Overview } from './overview.ts';
-import { search } from './search.ts';
+import { chosenIn, type Hit } from './scene.ts';
+import { bindSearch } from './search-box.ts';
+import { PageState, type State } from './state.ts';
 
 const DRAG_MIN_PIXELS = 4;
+const ZOOM_FACTOR = 0.6;
+/** In these elements the arrow keys scroll or move something else than the timeline. */
+const WITH_OWN_ARROWS = '.scroll, .mono, pre, #matches, #messages';
 
 function element<T extends HTMLElement>(id: string): T {
   return document.getElementById(id) as T;
@@ -24,48 +31,55 @@ async function readPayload(): Promise<Payload> {
 }
 
 class Page {
-  readonly chart: Chart;
+  readonly #chart: Chart;
+  readonly #state: PageState;
   readonly #canvas = element<HTMLCanvasElement>('timeline-canvas');
   readonly #minimap: Minimap;
   readonly #marks: Marks;
-  readonly #logs: Logs;
   readonly #overview: Overview | undefined;
-  readonly #input = element<HTMLInputElement>('search');
-  #found: readonly number[] | null = null;
-  #foundAt = -1;
   #listTimer = 0;
 
   constructor(payload: Payload) {
     const isLead = element('timeline').classList.contains('lead');
-    this.chart = new Chart(this.#canvas, payload, !isLead, () => this.#afterDraw());
-    this.#minimap = new Minimap(element('minimap'), this.chart.scene);
-    this.#marks = new Marks(element('marks'), this.chart.scene);
-    this.#logs = new Logs(element('logs'), payload);
+    this.#chart = new Chart(this.#canvas, payload, !isLead, () => this.#afterDraw());
+    const { scene } = this.#chart;
+    const state = new PageState(addressOf(scene));
+    this.#state = state;
+    this.#minimap = new Minimap(element('minimap'), scene, state);
+    this.#marks = new Marks(element('marks'), scene);
+    if (isLead) {
+      this.#overview = new Overview(element('overview'), scene, state);
+      const plots = element<HTMLInputElement>('plots');
+      state.bind(plots);
+      state.subscribe(() => this.#chart.showPlots(plots.checked));
+    }
+    new Logs(element('logs'), payload, state);
+    bindSearch(element('timeline'), scene, state, (hash) => this.#follow(hash));
+    if (payload.messageTrace !== null)
+      playMessages(element('messages'), scene, payload.messageTrace, state);
+    state.subscribe((now, changed) => {
+      if (changed('from', 'to', 'selection', 'finding', 'moment', 'controls')) this.#draw(now);
+      if (changed('selection', 'finding', 'moment', 'problem')) this.#describe(now);
+    });
     this.#listenToPointer();
     this.#listenToKeys();
-    this.#listenToControls();
-    element('tools')?.addEventListener('toggle', () => this.chart.redraw());
-    if (isLead) {
-      this.#overview = new Overview(element('overview'), this.chart.scene, (time) =>
-        this.#setMoment(time),
-      );
-    }
-    if (payload.opening !== null) {
-      this.chart.scene.anomaly = payload.main;
-      this.chart.scene.view.show(payload.opening.from, payload.opening.to);
-    }
-    this.#setMoment(payload.opening?.moment ?? payload.end);
-    if (payload.messageTrace !== null)
-      playMessages(element('messages'), this.chart.scene, payload.messageTrace);
-    addEventListener('hashchange', () => this.#followHash());
-    this.#followHash();
+    this.#listenToLinks();
   }
 
-  #setMoment(time: number): void {
-    if (element('logs').hidden) return;
-    this.chart.scene.moment = time;
-    this.#logs.show(time);
-    this.chart.redraw();
+  #draw({ from, to, selection, finding, moment }: State): void {
+    const { scene } = this.#chart;
+    Object.assign(scene.view, { from, to });
+    scene.selected = selection?.kind === 'op' ? selection.index : -1;
+    scene.anomaly = finding ?? scene.payload.main;
+    scene.moment = element('logs').hidden && selection === null ? null : moment;
+    this.#chart.redraw();
+  }
+
+  #describe(state: State): void {
+    const chosen = chosenIn(state);
+    if (chosen === null) element('chosen').replaceChildren();
+    else showDetails(element('chosen'), detailsOf(this.#chart.scene, chosen, state.moment));
+    element('timeline-error').textContent = state.problem;
   }
 
   #afterDraw(): void {
@@ -74,70 +88,86 @@ class Page {
     this.#marks.draw();
     clearTimeout(this.#listTimer);
     this.#listTimer = setTimeout(
-      () => fillList(this.chart.scene, this.#found, element('list-body'), element('list-caption')),
+      () => fillList(this.#chart.scene, element('list-body'), element('list-caption')),
       120,
     );
   }
 
   #listenToPointer(): void {
     const canvas = this.#canvas;
-    const { scene } = this.chart;
-    let down: { x: number; from: number; to: number; isPan: boolean } | null = null;
+    const { scene } = this.#chart;
+    let down: { x: number; from: number; to: number; isPan: boolean; gesture: string } | null =
+      null;
     canvas.addEventListener('pointerdown', (event) => {
       if (event.button !== 0 || event.offsetX < scene.view.left) return;
       canvas.setPointerCapture(event.pointerId);
       const { from, to } = scene.view;
-      down = { x: event.offsetX, from, to, isPan: event.shiftKey };
+      down = {
+        x: event.offsetX,
+        from,
+        to,
+        isPan: event.shiftKey,
+        gesture: `drag ${event.timeStamp}`,
+      };
     });
     canvas.addEventListener('pointermove', (event) => {
       scene.cursorX = event.offsetX;
       const moved = down === null ? 0 : event.offsetX - down.x;
       if (down?.isPan === true) {
         const shift = (-moved / scene.view.width) * (down.to - down.from);
-        scene.view.show(down.from + shift, down.to + shift);
+        this.#state.go(scene.view.within(down.from + shift, down.to + shift), down.gesture);
       } else if (down !== null && Math.abs(moved) >= DRAG_MIN_PIXELS) {
-        this.chart.band = [down.x, event.offsetX];
+        this.#chart.band = [down.x, event.offsetX];
       }
       this.#showTip(
-        down === null ? this.chart.hit(event.offsetX, event.offsetY) : undefined,
+        down === null ? this.#chart.hit(event.offsetX, event.offsetY) : undefined,
         event,
       );
-      this.chart.redraw();
+      this.#chart.redraw();
     });
     canvas.addEventListener('pointerup', (event) => {
-      const band = this.chart.band;
-      this.chart.band = null;
+      const band = this.#chart.band;
+      this.#chart.band = null;
       if (band !== null) {
         const times = band.map((x) => scene.view.time(x)).sort((a, b) => a - b);
-        scene.view.show(times[0] as number, times[1] as number);
+        this.#state.go(scene.view.within(times[0] as number, times[1] as number));
       } else if (down !== null && !down.isPan) {
-        this.#setMoment(scene.view.time(event.offsetX));
-        this.#choose(this.chart.hit(event.offsetX, event.offsetY));
+        const hit = this.#chart.hit(event.offsetX, event.offsetY);
+        const moment = scene.view.moment(event.offsetX);
+        this.#state.go({
+          ...{ moment, selection: null },
+          ...(hit !== undefined && choosing(scene, hit, this.#state.now)),
+          // A fault lasts for a while, and the click says which part of it the logs should show.
+          ...(hit?.kind === 'fault' && { moment }),
+          ...(hit?.kind === 'finding' && revealing(scene, hit, scene.view)),
+        });
       }
       down = null;
+      this.#chart.redraw();
     });
     canvas.addEventListener('pointerleave', () => {
       scene.cursorX = null;
       this.#showTip(undefined);
-      this.chart.redraw();
+      this.#chart.redraw();
     });
-    canvas.addEventListener('dblclick', () => scene.view.fit());
+    canvas.addEventListener('dblclick', () => this.#state.go(scene.view.whole));
     canvas.addEventListener('wheel', (event) => this.#onWheel(event), { passive: false });
   }
 
   /** Let the page scroll if the pointer is over the names, or if the view cannot zoom out further. */
   #onWheel(event: WheelEvent): void {
-    const { view } = this.chart.scene;
+    const { view } = this.#chart.scene;
     if (event.offsetX < view.left) return;
     const isSideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
     if (isSideways) {
       event.preventDefault();
-      view.pan(((event.deltaX || event.deltaY) / view.width) * 0.8);
+      this.#state.go(view.panned(((event.deltaX || event.deltaY) / view.width) * 0.8), 'wheel');
       return;
     }
     if (event.deltaY > 0 && view.isFitted) return;
     event.preventDefault();
-    view.zoom(1.0018 ** Math.max(-400, Math.min(400, event.deltaY)), view.time(event.offsetX));
+    const factor = 1.0018 ** Math.max(-400, Math.min(400, event.deltaY));
+    this.#state.go(view.zoomed(factor, view.time(event.offsetX)), 'wheel');
   }
 
   #showTip(hit: Hit | undefined, event?: PointerEvent): void {
@@ -145,8 +175,8 @@ class Page {
     this.#canvas.style.cursor = hit === undefined ? 'crosshair' : 'pointer';
     tip.hidden = hit === undefined;
     if (hit === undefined || event === undefined) return;
-    const { title, facts } = hitFacts(this.chart.scene, hit);
-    fillFacts(tip, title, facts);
+    const { scene } = this.#chart;
+    showDetails(tip, detailsOf(scene, hit, scene.view.time(event.offsetX)));
     const { width, height } = tip.getBoundingClientRect();
     const x =
       event.clientX + 16 + width > innerWidth ? event.clientX - width - 12 : event.clientX + 16;
@@ -154,177 +184,82 @@ class Page {
     tip.style.transform = `translate(${Math.max(4, x)}px, ${Math.max(4, y)}px)`;
   }
 
-  #choose(hit: Hit | undefined): void {
-    if (hit?.kind === 'operation') this.select(hit.row);
-    else if (hit?.kind === 'anomaly') this.showAnomaly(hit.anomaly);
-    else if (hit !== undefined) {
-      const { title, facts } = hitFacts(this.chart.scene, hit);
-      fillFacts(element('chosen'), title, facts);
-    } else this.clear();
+  #follow(hash: string): void {
+    this.#state.follow(hash);
+    jumpTo(element(this.#state.now.section || 'timeline'));
   }
 
-  select(row: number): void {
-    const { scene } = this.chart;
-    scene.selected = row;
-    this.#setMoment(scene.operations.end[row] as number);
-    fillFacts(
-      element('chosen'),
-      'Chosen operation',
-      operationFacts(scene.payload, scene.operations, row),
-    );
-    history.replaceState(null, '', `#op=${scene.operations.index[row]}`);
-    this.chart.redraw();
-  }
-
-  clear(): void {
-    const { scene } = this.chart;
-    scene.selected = -1;
-    scene.anomaly = -1;
-    element('chosen').replaceChildren();
-    this.chart.redraw();
-  }
-
-  #reveal(row: number): void {
-    const { operations, view } = this.chart.scene;
-    view.reveal(operations.start[row] as number, operations.end[row] as number);
-  }
-
-  /** Zooms to the operations and the moment of an anomaly, with some space around them. */
-  #zoomTo(index: number): void {
-    const { scene } = this.chart;
-    const anomaly = scene.payload.anomalies[index];
-    if (anomaly === undefined) return;
-    scene.anomaly = index;
-    let from = anomaly.time;
-    let to = anomaly.time;
-    for (const row of anomaly.rows) {
-      from = Math.min(from, scene.operations.start[row] as number);
-      to = Math.max(to, scene.operations.end[row] as number);
-    }
-    const air = Math.max((to - from) * 0.4, scene.payload.end / 200);
-    scene.view.show(from - air, to + air);
-  }
-
-  showAnomaly(index: number): void {
-    const anomaly = this.chart.scene.payload.anomalies[index];
-    if (anomaly === undefined) return;
-    this.#zoomTo(index);
-    this.#setMoment(anomaly.time);
-    fillFacts(element('chosen'), `${index + 1}. ${anomaly.kind}`, [
-      ['checker', anomaly.checker],
-      ['what', anomaly.message],
-    ]);
-    element('timeline').scrollIntoView({ block: 'nearest' });
-    this.chart.redraw();
-  }
-
-  #stepAnomaly(step: number): void {
-    const { scene } = this.chart;
+  #stepFinding(step: number): void {
+    const { scene } = this.#chart;
     const count = scene.payload.anomalies.length;
     if (count === 0) return;
     const start = scene.anomaly < 0 && step < 0 ? 0 : scene.anomaly;
-    this.showAnomaly((start + step + count) % count);
+    this.#follow(linkTo(scene, { kind: 'finding', index: (start + step + count) % count }));
   }
 
-  #showPlots(): void {
-    document.querySelector('[data-action=plots]')?.remove();
-    this.chart.showPlots();
-  }
-
-  #search(): void {
-    const { scene } = this.chart;
-    const result = search(this.#input.value, scene.payload, scene.operations);
-    scene.matches = result.matches;
-    this.#found = result.matches === null ? null : result.rows;
-    this.#foundAt = -1;
-    const words =
-      result.error ??
-      (result.matches === null
-        ? ''
-        : `${result.rows.length} ${result.rows.length === 1 ? 'match' : 'matches'}`);
-    element('search-result').textContent = words;
-    this.chart.redraw();
-  }
-
-  #stepMatch(step: number): void {
-    const found = this.#found;
-    if (found === null || found.length === 0) return;
-    this.#foundAt = (this.#foundAt + step + found.length) % found.length;
-    const row = found[this.#foundAt] as number;
-    element('search-result').textContent = `${this.#foundAt + 1} of ${found.length}`;
-    this.select(row);
-    this.#reveal(row);
-  }
-
+  /** A button of the toolbar names the key that does the same. */
   #listenToKeys(): void {
-    const { view } = this.chart.scene;
-    const keys: Readonly<Record<string, () => void>> = {
-      n: () => this.#stepAnomaly(1),
-      p: () => this.#stepAnomaly(-1),
-      f: () => view.fit(),
-      '/': () => {
-        this.#input.closest('details')?.setAttribute('open', '');
-        this.#input.focus();
-      },
-      '+': () => view.zoom(0.6),
-      '=': () => view.zoom(0.6),
-      '-': () => view.zoom(1 / 0.6),
-      ArrowLeft: () => view.pan(-0.2),
-      ArrowRight: () => view.pan(0.2),
-      Escape: () => this.clear(),
-    };
+    const { view } = this.#chart.scene;
+    const state = this.#state;
+    const actions = new Map<string, () => void>([
+      ['n', () => this.#stepFinding(1)],
+      ['p', () => this.#stepFinding(-1)],
+      ['f', () => state.go(view.whole)],
+      ['/', () => element('search').focus()],
+      ['+', () => state.go(view.zoomed(ZOOM_FACTOR), 'zoom')],
+      ['=', () => state.go(view.zoomed(ZOOM_FACTOR), 'zoom')],
+      ['-', () => state.go(view.zoomed(1 / ZOOM_FACTOR), 'zoom')],
+      ['ArrowLeft', () => state.go(view.panned(-0.2), 'pan')],
+      ['ArrowRight', () => state.go(view.panned(0.2), 'pan')],
+      ['Escape', () => state.go({ selection: null, finding: null })],
+    ]);
     addEventListener('keydown', (event) => {
+      const target = event.target as Element;
       if (event.ctrlKey || event.metaKey || event.altKey) return;
-      if (event.target === this.#input) {
-        if (event.key === 'Enter') this.#stepMatch(event.shiftKey ? -1 : 1);
-        if (event.key === 'Escape') this.#input.blur();
-        return;
-      }
-      if (event.target instanceof HTMLSelectElement) return;
-      const action = keys[event.key];
+      if (target.matches('select, [type=search]')) return;
+      const { top, bottom } = this.#canvas.getBoundingClientRect();
+      const mayPan = bottom > 0 && top < innerHeight && target.closest(WITH_OWN_ARROWS) === null;
+      if (event.key.startsWith('Arrow') && !mayPan) return;
+      const action = actions.get(event.key);
       if (action === undefined) return;
       event.preventDefault();
       action();
     });
+    for (const button of document.querySelectorAll<HTMLElement>('[data-key]'))
+      button.addEventListener('click', () => actions.get(button.dataset.key ?? '')?.());
   }
 
-  #listenToControls(): void {
-    const { view } = this.chart.scene;
-    const actions: Readonly<Record<string, () => void>> = {
-      fit: () => view.fit(),
-      in: () => view.zoom(0.6),
-      out: () => view.zoom(1 / 0.6),
-      plots: () => this.#showPlots(),
-      next: () => this.#stepAnomaly(1),
-      previous: () => this.#stepAnomaly(-1),
-    };
-    this.#input.addEventListener('input', () => this.#search());
+  #listenToLinks(): void {
     addEventListener('click', (event) => {
-      const target = event.target as Element;
-      const button = target.closest<HTMLElement>('[data-action], [data-anomaly], [data-row]');
-      if (button?.dataset.action !== undefined) actions[button.dataset.action]?.();
-      if (button?.dataset.anomaly !== undefined) this.showAnomaly(Number(button.dataset.anomaly));
-      if (button?.dataset.row !== undefined) {
-        this.select(Number(button.dataset.row));
-        this.#reveal(Number(button.dataset.row));
-      }
+      const link = (event.target as Element).closest<HTMLElement>('a[href^="#"], [data-link]');
+      if (link === null || event.ctrlKey || event.metaKey || event.shiftKey) return;
+      event.preventDefault();
+      this.#follow(link.dataset.link ?? link.getAttribute('href') ?? '');
     });
+    const arrive = (): void => {
+      const { section, player } = this.#state.now;
+      const hasPlayer = player !== null && element('messages') !== null;
+      if (location.hash !== '') jumpTo(element(section || (hasPlayer ? 'messages' : 'timeline')));
+    };
+    // For an entry that the page has added to the history, the browser restores the position.
+    addEventListener('hashchange', () => history.state === null && arrive());
+    arrive();
   }
+}
 
-  #followHash(): void {
-    const match = /^#op=(\d+)$/.exec(location.hash);
-    if (match === null) return;
-    const { operations } = this.chart.scene;
-    const wanted = Number(match[1]);
-    for (let row = 0; row < operations.count; row++) {
-      const index = operations.index[row] as number;
-      if (index !== wanted && index + (operations.span[row] as number) !== wanted) continue;
-      this.select(row);
-      this.#reveal(row);
-      element('timeline').scrollIntoView({ block: 'nearest' });
-      return;
-    }
-  }
+/** Opens the folds around the target. The timeline does not move if its controls and its drawing are on the screen already. */
+function jumpTo(target: HTMLElement | null): void {
+  if (target === null) return;
+  for (let part = target.parentElement; part !== null; part = part.parentElement)
+    if (part instanceof HTMLDetailsElement) part.open = true;
+  const isTimeline = target.id === 'timeline';
+  const end = element('chosen').getBoundingClientRect().bottom;
+  if (isTimeline && target.getBoundingClientRect().top >= -1 && end <= innerHeight) return;
+  (target.parentElement?.matches('.folded') ? target.parentElement : target).scrollIntoView();
+  if (target.contains(document.activeElement)) return;
+  // As after any link within a page, the Tab key goes on from the target.
+  target.tabIndex = -1;
+  target.focus({ preventScroll: true });
 }
 
 function listenToCopies(): void {

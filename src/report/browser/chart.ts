@@ -20,11 +20,13 @@ import {
   type LatencyScale,
   latencyScale,
 } from './draw-plots.ts';
+import { itemsOf } from './items.ts';
 import {
   FAULT_HEIGHT,
   faultEnd,
   GUTTER,
   gutterText,
+  type Hit,
   makeLayout,
   packFaults,
   type Scene,
@@ -33,12 +35,6 @@ import {
 } from './scene.ts';
 import { readTheme } from './theme.ts';
 import { tickStep, tickText, View } from './view.ts';
-
-export type Hit =
-  | { readonly kind: 'operation'; readonly row: number }
-  | { readonly kind: 'fault'; readonly fault: number }
-  | { readonly kind: 'server'; readonly node: number; readonly time: number }
-  | { readonly kind: 'anomaly'; readonly anomaly: number };
 
 const RIGHT_MARGIN = 14;
 const POINTER_REACH = 6;
@@ -68,9 +64,10 @@ export class Chart {
     this.scene = {
       payload,
       operations,
+      items: itemsOf(payload),
       lanes,
       faultRows,
-      view: new View(payload.end, () => this.redraw()),
+      view: new View(payload.end),
       pen,
       theme: readTheme(pen),
       layout: makeLayout(payload, lanes, faultRows, hasPlots),
@@ -89,9 +86,10 @@ export class Chart {
     });
   }
 
-  showPlots(): void {
+  showPlots(hasPlots: boolean): void {
     const { scene } = this;
-    scene.layout = makeLayout(scene.payload, scene.lanes, scene.faultRows, true);
+    if (hasPlots === scene.layout.latency.height > 0) return;
+    scene.layout = makeLayout(scene.payload, scene.lanes, scene.faultRows, hasPlots);
     this.#scale = latencyScale(scene);
     this.resize();
   }
@@ -166,7 +164,7 @@ export class Chart {
       y >= panel.top && y < panel.top + panel.height;
     if (inside(layout.flags)) {
       const anomaly = payload.anomalies.findIndex(({ time }) => Math.abs(view.x(time) - x) < 10);
-      return anomaly < 0 ? undefined : { kind: 'anomaly', anomaly };
+      return anomaly < 0 ? undefined : { kind: 'finding', index: anomaly };
     }
     if (inside(layout.faults)) {
       const row = Math.floor((y - layout.faults.top - TITLE_HEIGHT) / FAULT_HEIGHT);
@@ -176,12 +174,12 @@ export class Chart {
           x >= view.x(candidate.requested) - 2 &&
           x <= view.x(faultEnd(candidate, payload.end)) + 2,
       );
-      return fault < 0 ? undefined : { kind: 'fault', fault };
+      return fault < 0 ? undefined : { kind: 'fault', index: fault };
     }
     if (inside(layout.servers)) {
       const row = Math.floor((y - layout.servers.top - TITLE_HEIGHT) / SERVER_HEIGHT);
       const node = serverNodes(scene)[row];
-      return node === undefined ? undefined : { kind: 'server', node, time: view.time(x) };
+      return node === undefined ? undefined : { kind: 'node', index: node };
     }
     if (inside(layout.clients)) return this.#hitClient(x, y);
     if (inside(layout.latency)) return this.#hitLatency(x, y);
@@ -212,7 +210,7 @@ export class Chart {
         best = row;
       }
     }
-    return best < 0 ? undefined : { kind: 'operation', row: best };
+    return best < 0 ? undefined : { kind: 'op', index: best };
   }
 
   #hitLatency(x: number, y: number): Hit | undefined {
@@ -232,7 +230,7 @@ export class Chart {
         best = row;
       }
     }
-    return best < 0 ? undefined : { kind: 'operation', row: best };
+    return best < 0 ? undefined : { kind: 'op', index: best };
   }
 }
 

@@ -1,35 +1,58 @@
 /** Describes the item under the pointer or the selected one. Uses text nodes only. */
 
 import { required } from '../../base/assert.ts';
-import { formatCount } from '../../base/counted.ts';
+import { counted, formatCount } from '../../base/counted.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import type { Payload } from '../payload.ts';
+import { linkTo } from './address.ts';
 import { roleAt } from './boxes.ts';
-import type { Hit } from './chart.ts';
-import { clientText, type Operations, outcomeOf, type TextColumn, textOf } from './columns.ts';
-import type { Scene } from './scene.ts';
+import {
+  clientText,
+  type Operations,
+  operationText,
+  outcomeOf,
+  requestText,
+  type TextColumn,
+  textOf,
+} from './columns.ts';
+import { make } from './logs.ts';
+import type { Hit, Scene } from './scene.ts';
 
-type Fact = readonly [string, string];
+type Fact = readonly [name: string, value: string | HTMLElement];
 
-export function operationFacts(payload: Payload, operations: Operations, row: number): Fact[] {
+interface Details {
+  readonly title: string;
+  readonly facts: readonly Fact[];
+}
+
+export const kindNames: Readonly<Record<Hit['kind'], string>> = {
+  op: 'operation',
+  node: 'node',
+  finding: 'finding',
+  fault: 'fault',
+  line: 'log line',
+  message: 'message',
+};
+
+function operationFacts(payload: Payload, operations: Operations, row: number): Fact[] {
   const read = (column: TextColumn) => textOf(payload, operations, row, column);
   const start = operations.start[row] as number;
   const end = operations.end[row] as number;
   const isPending = outcomeOf(operations, row) === 'pending';
   const node = operations.node[row] as number;
   const facts: Fact[] = [
-    ['operation', [read('f'), read('key'), read('value')].filter(Boolean).join(' ')],
+    ['operation', requestText(payload, operations, row)],
     ['outcome', [outcomeOf(operations, row), read('error')].filter(Boolean).join(' ')],
-    ['answer', read('result')],
+    ['response', read('result')],
     ['invoked', formatTime(start)],
     ['took', isPending ? 'never completed' : formatDuration(end - start)],
     ['client', clientText(payload, operations, row)],
     [payload.nodeWord, node === 0 ? '' : String(node)],
     [payload.positionName ?? '', read('position')],
     ['session', read('session')],
-    ['plan', read('op')],
+    ['id in the plan', read('op')],
     [
-      'history',
+      'history index',
       isPending
         ? String(operations.index[row])
         : `${operations.index[row]} → ${(operations.index[row] as number) + (operations.span[row] as number)}`,
@@ -38,31 +61,57 @@ export function operationFacts(payload: Payload, operations: Operations, row: nu
   return facts.filter(([, value]) => value !== '');
 }
 
-export function hitFacts(scene: Scene, hit: Hit): { title: string; facts: Fact[] } {
-  const { payload, operations } = scene;
-  if (hit.kind === 'operation') {
-    return {
-      title: textOf(payload, operations, hit.row, 'f'),
-      facts: operationFacts(payload, operations, hit.row),
-    };
-  }
-  if (hit.kind === 'anomaly') {
-    const anomaly = required(payload.anomalies[hit.anomaly], 'the anomaly under the pointer');
-    return {
-      title: `${hit.anomaly + 1}. ${anomaly.kind}`,
-      facts: [
-        ['checker', anomaly.checker],
-        ['what', anomaly.message],
-      ],
-    };
-  }
-  if (hit.kind === 'fault') return faultFacts(scene, hit.fault);
-  return serverFacts(scene, hit.node, hit.time);
+/** The details of a node are those at `time`. */
+export function detailsOf(scene: Scene, { kind, index }: Hit, time: number): Details {
+  const { payload, operations, items } = scene;
+  if (kind === 'op')
+    return { title: 'Operation', facts: operationFacts(payload, operations, index) };
+  if (kind === 'finding') return findingFacts(scene, index);
+  if (kind === 'fault') return faultFacts(scene, index);
+  if (kind === 'node') return serverFacts(scene, index, time);
+  const item = required(items[kind][index], `the chosen ${kindNames[kind]}`);
+  return {
+    title: kind === 'line' ? 'Log line' : 'Message',
+    facts: [[formatTime(item.time), item.text]],
+  };
 }
 
-function faultFacts(scene: Scene, index: number): { title: string; facts: Fact[] } {
-  const fault = required(scene.payload.faults[index], 'the fault under the pointer');
-  const moment = (time: number | null) => (time === null ? 'not' : formatTime(time));
+/** A link that chooses the item, with one line of text about it. */
+export function hitLink(scene: Scene, hit: Hit): HTMLElement {
+  const { payload, operations, items } = scene;
+  const { kind, index } = hit;
+  const text =
+    kind === 'op' || kind === 'node'
+      ? `${clientText(payload, operations, index, 'client ')}: ${operationText(payload, operations, index)}`
+      : (items[kind][index]?.text ?? '');
+  return Object.assign(make('a', text), { href: linkTo(scene, hit) });
+}
+
+const OPERATIONS_SHOWN_MAX = 6;
+
+/** The operations are links, because some of them may lie outside the window. */
+function findingFacts(scene: Scene, index: number): Details {
+  const { kind, checker, message, rows } = required(
+    scene.payload.anomalies[index],
+    'the chosen finding',
+  );
+  const facts: Fact[] = [
+    ['checker', checker],
+    ['message', message],
+  ];
+  for (const row of rows.slice(0, OPERATIONS_SHOWN_MAX))
+    facts.push([
+      formatTime(scene.operations.start[row] as number),
+      hitLink(scene, { kind: 'op', index: row }),
+    ]);
+  if (rows.length > OPERATIONS_SHOWN_MAX)
+    facts.push(['…', counted(rows.length - OPERATIONS_SHOWN_MAX, 'more operation')]);
+  return { title: `Finding ${index + 1}: ${kind}`, facts };
+}
+
+function faultFacts(scene: Scene, index: number): Details {
+  const fault = required(scene.payload.faults[index], 'the chosen fault');
+  const moment = (time: number | null) => (time === null ? 'never' : formatTime(time));
   return {
     title: `${fault.kind} (${fault.id})`,
     facts: [
@@ -79,7 +128,7 @@ function faultFacts(scene: Scene, index: number): { title: string; facts: Fact[]
 
 const MARKS_SHOWN_MAX = 6;
 
-function serverFacts(scene: Scene, node: number, time: number): { title: string; facts: Fact[] } {
+function serverFacts(scene: Scene, node: number, time: number): Details {
   const { payload, view } = scene;
   const span = roleAt(payload, node, time);
   const reach = (view.span / view.width) * 5;
@@ -95,54 +144,37 @@ function serverFacts(scene: Scene, node: number, time: number): { title: string;
   if (near.length > MARKS_SHOWN_MAX) {
     facts.push(['…', `${formatCount(near.length - MARKS_SHOWN_MAX)} more`]);
   }
-  return { title: `server ${node}`, facts };
+  return { title: `${payload.nodeWord} ${node}`, facts };
 }
 
-export function fillFacts(target: HTMLElement, title: string, facts: readonly Fact[]): void {
-  const heading = document.createElement('strong');
-  heading.textContent = title;
-  const list = document.createElement('dl');
-  for (const [name, value] of facts) {
-    const term = document.createElement('dt');
-    term.textContent = name;
-    const text = document.createElement('dd');
-    text.textContent = value;
-    list.append(term, text);
-  }
-  target.replaceChildren(heading, list);
+export function showDetails(target: HTMLElement, { title, facts }: Details): void {
+  const rows = facts.flatMap(([name, value]) => [make('dt', name), make('dd', value)]);
+  target.replaceChildren(make('strong', title), make('dl', ...rows));
 }
 
 const LISTED_MAX = 100;
 
 /** A table of the first operations that match the search, or that the window shows. */
-export function fillList(
-  scene: Scene,
-  found: readonly number[] | null,
-  body: HTMLElement,
-  caption: HTMLElement,
-): void {
-  const { operations, payload, view } = scene;
+export function fillList(scene: Scene, body: HTMLElement, caption: HTMLElement): void {
+  const { operations, view, matches } = scene;
   const rows: number[] = [];
   let total = 0;
-  const count = found?.length ?? operations.count;
-  for (let position = 0; position < count; position++) {
-    const row = found === null ? position : (found[position] as number);
+  for (let row = 0; row < operations.count; row++) {
+    if (matches?.[row] === 0) continue;
     const isVisible =
       (operations.end[row] as number) >= view.from && (operations.start[row] as number) <= view.to;
     if (!isVisible) continue;
     if (total++ < LISTED_MAX) rows.push(row);
   }
-  const what = found === null ? 'operations' : 'matching operations';
-  caption.textContent =
-    total > rows.length
-      ? `First ${rows.length} of ${formatCount(total)} ${what} in the window`
-      : `${formatCount(total)} ${what} in the window`;
-  body.replaceChildren(...rows.map((row) => listRow(payload, operations, row)));
+  const all = counted(total, matches === null ? 'operation' : 'matching operation');
+  caption.textContent = `${total > rows.length ? `First ${rows.length} of ` : ''}${all} in the window`;
+  body.replaceChildren(...rows.map((row) => listRow(scene, row)));
 }
 
-function listRow(payload: Payload, operations: Operations, row: number): HTMLElement {
+function listRow(scene: Scene, row: number): HTMLElement {
+  const { payload, operations } = scene;
   const line = document.createElement('tr');
-  line.dataset.row = String(row);
+  line.dataset.link = linkTo(scene, { kind: 'op', index: row });
   const read = (column: TextColumn) => textOf(payload, operations, row, column);
   const outcome = outcomeOf(operations, row);
   const node = operations.node[row] as number;
@@ -151,7 +183,7 @@ function listRow(payload: Payload, operations: Operations, row: number): HTMLEle
     [formatTime(operations.start[row] as number), 'number'],
     [outcome === 'pending' ? '—' : formatDuration(duration), 'number'],
     [clientText(payload, operations, row), 'number'],
-    [[read('f'), read('key'), read('value')].filter(Boolean).join(' '), 'mono'],
+    [requestText(payload, operations, row), 'mono'],
     [[outcome, read('error')].filter(Boolean).join(' '), `outcome-cell ${outcome}`],
     [read('result'), 'mono'],
     [node === 0 ? '—' : String(node), 'number'],

@@ -12,7 +12,7 @@ export function drawCertainty(scene: Scene): void {
     scene,
     panel,
     'Reruns',
-    'how many fail, with other randomness and no new fault from each time on',
+    'how many fail if they continue from this time with other random choices and no new faults',
   );
   gutterText(scene, 'all fail', top);
   gutterText(scene, 'none', bottom);

@@ -132,7 +132,7 @@ function drawFault(
 
 const reportedLegend =
   'block: leading (★ epoch) · outline: elected · line: following or observing · dots: looking · ✕: down';
-const askedLegend = 'block: leading · line: serving · dots: not serving · asked every 0.4 s';
+const askedLegend = 'block: leading · line: serving · dots: not serving · polled every 0.4 s';
 
 export function drawServers(scene: Scene): void {
   const { payload, layout, pen, theme, view } = scene;

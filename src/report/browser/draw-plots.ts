@@ -37,7 +37,7 @@ export function drawAvailability(scene: Scene): void {
     scene,
     panel,
     'Availability',
-    `share of completed operations that were answered, per ${bin / 1e6} ms · red hatch: most were not`,
+    `share of completed operations that got a response, per ${bin / 1e6} ms · red hatching: most did not`,
   );
   const top = panel.top + TITLE_HEIGHT;
   const height = panel.height - TITLE_HEIGHT;

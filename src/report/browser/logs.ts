@@ -7,12 +7,17 @@ import { mentionsOf } from '../../harness/messages/mentions.ts';
 import { formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
 import { faultText } from './scene.ts';
+import type { PageState, State } from './state.ts';
 
 const LINES_AROUND = 60;
 const MORE_LINES = 500;
 
-/** Faults and findings stand between the lines. They belong to no node, so that every filter keeps them. */
-type Row = PayloadLine & { readonly kind?: 'fault' | 'out'; readonly isExample?: boolean };
+/** Faults and findings are shown between the lines. They belong to no node, so that every filter keeps them. */
+interface Row extends PayloadLine {
+  readonly kind?: 'fault' | 'out';
+  readonly isExample?: boolean;
+  readonly isChosen?: boolean;
+}
 
 export class Logs {
   readonly #root: HTMLElement;
@@ -22,19 +27,17 @@ export class Logs {
   readonly #rows: readonly Row[];
   readonly #certainAt: number | undefined;
   readonly #word: NodeWord;
-  #moment = 0;
+  readonly #lines: readonly Row[];
 
-  constructor(root: HTMLElement, payload: Payload) {
+  constructor(root: HTMLElement, payload: Payload, state: PageState) {
     this.#root = root;
     this.#word = payload.nodeWord;
     this.#certainAt = payload.certainty?.time;
     this.#box = root.querySelector('.mono') as HTMLElement;
     this.#node = root.querySelector('select') as HTMLSelectElement;
     this.#debug = root.querySelector('input') as HTMLInputElement;
-    const steps = payload.marks
-      .filter(({ isLogged }) => !isLogged || payload.output.length === 0)
-      .map((mark) => ({ ...mark, level: 'step' }));
-    const lines = [...markedLines(payload), ...steps];
+    const lines = nodeLines(payload);
+    this.#lines = lines;
     this.#rows = [...lines, ...landmarks(payload)].sort((a, b) => a.time - b.time);
     const choices = new Map(
       lines
@@ -45,24 +48,32 @@ export class Logs {
     const hasDebug = lines.some(({ level }) => level === 'debug');
     (this.#debug.parentElement as HTMLElement).hidden = !hasDebug;
     root.hidden = lines.length === 0;
-    root.addEventListener('change', () => this.show(this.#moment));
+    state.bind(this.#node);
+    state.bind(this.#debug);
+    state.subscribe((now, changed) => {
+      if (changed('moment', 'controls', 'selection')) this.#show(now);
+    });
     // A list in a closed fold has no size, and cannot scroll yet.
-    root.closest('details')?.addEventListener('toggle', () => this.show(this.#moment));
+    root.closest('details')?.addEventListener('toggle', () => this.#show(state.now));
     this.#box.addEventListener('click', ({ target }) => {
       if (getSelection()?.isCollapsed) (target as Element).closest('p')?.classList.toggle('whole');
     });
   }
 
-  show(moment: number): void {
-    this.#moment = moment;
+  /** The filters never hide the selected line. */
+  #show({ moment, selection }: State): void {
     (this.#root.querySelector('output') as HTMLElement).textContent = formatTime(moment);
-    const chosen = this.#node.value;
-    const rows = this.#rows.filter(
-      (row) =>
-        (row.kind !== undefined || chosen === '' || chosen === keyOf(row)) &&
-        (row.level !== 'debug' || this.#debug.checked),
-    );
-    const next = firstIndex(rows.length, (at) => (rows[at] as Row).time > moment);
+    const source = this.#node.value;
+    const chosen = selection?.kind === 'line' ? this.#lines[selection.index] : undefined;
+    const isWanted = (row: Row): boolean =>
+      (row.kind !== undefined || source === '' || source === keyOf(row)) &&
+      (row.level !== 'debug' || this.#debug.checked);
+    const rows = this.#rows
+      .filter((row) => row === chosen || isWanted(row))
+      .map((row) => (row === chosen ? { ...row, isChosen: true } : row));
+    // Many lines may have the same time, so the rule follows the selected line itself.
+    const after = chosen?.time === moment ? rows.findIndex(({ isChosen }) => isChosen) + 1 : 0;
+    const next = after || firstIndex(rows.length, (at) => (rows[at] as Row).time > moment);
     this.#box.replaceChildren(
       ...nearest(rows.slice(0, next), 'earlier', LINES_AROUND, this.#word),
       make('hr'),
@@ -75,8 +86,16 @@ export class Logs {
 
 const keyOf = ({ node, source }: Row): string => source ?? String(node);
 
-const nameOf = ({ node, source = 'test' }: Row, word: NodeWord): string =>
+export const nameOf = ({ node, source = 'test' }: Row, word: NodeWord): string =>
   node === 0 ? source : `${word} ${node}`;
+
+/** The output of the nodes, and those steps of the protocol that the output does not have. */
+export function nodeLines(payload: Payload): readonly Row[] {
+  const steps = payload.marks
+    .filter(({ isLogged }) => !isLogged || payload.output.length === 0)
+    .map((mark) => ({ ...mark, level: 'step' }));
+  return [...markedLines(payload), ...steps];
+}
 
 export function markedLines({ output, example }: Payload): readonly Row[] {
   const marked =
@@ -95,7 +114,7 @@ export function violationRows({
   const call = example && {
     time: example.from,
     kind: 'out' as const,
-    text: `The example begins: ${example.text}`,
+    text: `The failing operation begins: ${example.text}`,
   };
   return [
     call ?? [],
@@ -112,7 +131,7 @@ function landmarks(payload: Payload): Row[] {
       ...row('fault', fault.begun, `${faultText(fault, payload.nodeWord)} begins`),
       ...row('fault', fault.healed, `${faultText(fault, payload.nodeWord)} ends`),
     ]),
-    ...row('out', certainty?.time ?? null, 'The violation is certain from here on.'),
+    ...row('out', certainty?.time ?? null, 'From here on, the violation is certain.'),
     ...violationRows(payload).map((one) => ({ ...one, node: 0 })),
   ];
 }
@@ -131,7 +150,14 @@ function nearest(
   const elements = shown.flatMap((row) => lineElements(row, nameOf(row, word)));
   if (rest.length === 0) return elements;
   const more = make('button', counted(rest.length, `${side} line`));
-  more.addEventListener('click', () => more.replaceWith(...nearest(rest, side, MORE_LINES, word)));
+  more.addEventListener('click', () => {
+    const added = nearest(rest, side, MORE_LINES, word);
+    more.replaceWith(...added);
+    // The focus goes to the line that takes the place of the button, so that the reader can go on from there.
+    const adjacent = added.at(side === 'later' ? 0 : -1) as HTMLElement;
+    adjacent.tabIndex = -1;
+    adjacent.focus();
+  });
   return side === 'later' ? [...elements, more] : [more, ...elements];
 }
 
@@ -145,8 +171,9 @@ export function lineElements(row: Row, name: string): HTMLElement[] {
   line.dataset.kind = kind ?? '';
   line.dataset.level = level ?? '';
   line.classList.toggle('example', row.isExample === true);
+  line.classList.toggle('chosen', row.isChosen === true);
   if (omitted === undefined) return [line];
-  return [make('p', make('i', `… ${counted(omitted, 'line')} of ${name} left out`)), line];
+  return [make('p', make('i', `… ${counted(omitted, 'line')} of ${name} omitted`)), line];
 }
 
 /** Scrolls each box so that this share of it shows the past. */
@@ -167,7 +194,18 @@ export function logBox<Line extends { readonly time: number }>(
   const next = firstIndex(lines.length, (at) => (lines[at] as Line).time > moment);
   const before = lines.slice(Math.max(0, next - LINES_AROUND), next).flatMap(render);
   const after = lines.slice(next, next + LINES_AROUND).flatMap(render);
-  const box = make('div', ...before, make('hr'), ...after);
+  const cut = (count: number, side: string): HTMLElement[] =>
+    count > 0
+      ? [make('p', make('i', `… ${counted(count, `${side} line`)}. Move the time to see more.`))]
+      : [];
+  const box = make(
+    'div',
+    ...cut(next - LINES_AROUND, 'earlier'),
+    ...before,
+    make('hr'),
+    ...after,
+    ...cut(lines.length - next - LINES_AROUND, 'later'),
+  );
   box.className = 'mono';
   box.tabIndex = 0;
   return make('figure', make('figcaption', caption), box);

@@ -2,26 +2,25 @@
 import { firstIndex } from '../../base/search.ts';
 import { mentionsOf, wordsOfMessage } from '../../harness/messages/mentions.ts';
 import {
-  type Endpoint,
   type MessageTrace,
   TEST_ENDPOINT,
   type TracedMessage,
 } from '../../harness/messages/message-trace.ts';
-import { formatDuration, formatTime } from '../format.ts';
-import type { Payload, PayloadLine } from '../payload.ts';
+import { formatTime } from '../format.ts';
+import type { PayloadLine } from '../payload.ts';
+import { endpointName } from './items.ts';
 import { lineElements, logBox, make, markedLines, scrollToMarks, violationRows } from './logs.ts';
 import { arrangeColumns, isOfTest } from './message-layout.ts';
 import { drawMoment, type Moment } from './message-stage.ts';
 import { Playback, prefersReducedMotion } from './playback.ts';
-import type { Scene } from './scene.ts';
+import type { Item, Scene } from './scene.ts';
+import type { PageState } from './state.ts';
 
 const LEAD_US = 500_000;
 /** Playing begins at the last fault, but at most so long before the violation. */
 const LONGEST_US = 10_000_000;
 /** Around the violation, only this share of a simulated second passes in a second. */
 const SLOW = { pace: 0.2, beforeUs: 1_200_000, afterUs: 500_000 };
-/** A message that took longer shows how long. */
-const LATE_US = 150_000;
 
 interface Row {
   /** Nanoseconds. */
@@ -29,9 +28,15 @@ interface Row {
   readonly kind: '' | 'late' | 'lost' | 'fault' | 'out';
   readonly text: string;
   readonly isExample?: boolean;
+  readonly message?: TracedMessage;
 }
 
-export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: MessageTrace): void {
+export function playMessages(
+  root: HTMLDetailsElement,
+  scene: Scene,
+  trace: MessageTrace,
+  state: PageState,
+): void {
   const find = <T extends HTMLElement>(selector: string): T => root.querySelector(selector) as T;
   const { payload } = scene;
   const { fromUs, toUs, nodeNames } = trace;
@@ -57,7 +62,13 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
   withTest.checked = !hasPrograms || trace.messages.every(isCall);
   slider.min = `${fromUs}`;
   slider.max = `${toUs}`;
-  let nowUs = startUs;
+  const allRows = listRows(scene, trace);
+  // Other messages may come between those of the example, so these have a list of their own.
+  const exampleRows = allRows.filter(({ isExample }) => isExample);
+  const nowUs = (): number => Math.max(fromUs, Math.min(toUs, (state.now.player ?? 0) / 1000));
+  const at = (us: number): { player: number } => ({ player: Math.round(us * 1000) });
+  /** The time that playing has reached. Any other time was chosen by the reader, and stops it. */
+  let playedTo: number | null = null;
   let chosen: Pick<Moment, 'trace' | 'columns'>;
   let rows: readonly Row[] = [];
   /** The lists are made anew only when the time has passed one of their rows. */
@@ -70,12 +81,14 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
       .filter(({ from, to }) => node === 0 || from === node || to === node);
     const columns = arrangeColumns(payload, messages, violationUs);
     chosen = { trace: { ...trace, messages }, columns };
-    rows = listRows(payload, chosen.trace);
+    const shown = new Set(messages);
+    rows = allRows.filter(({ message }) => message === undefined || shown.has(message));
+    passed = '';
   }
 
-  function show(atUs: number): void {
-    nowUs = atUs;
-    if (!root.open) return;
+  function show(): void {
+    if (state.now.player === null) return;
+    const atUs = nowUs();
     const time = Math.round(atUs * 1000);
     const isOut = atUs >= violationUs;
     const apart = drawMoment(find('canvas'), { ...chosen, scene, atUs, isOut });
@@ -83,13 +96,17 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
     find('.caption').classList.toggle('out', isOut);
     find('output').textContent = formatTime(time);
     slider.value = `${atUs}`;
-    const counts = [rows, output].map((list) =>
-      firstIndex(list.length, (at) => (list[at]?.time ?? 0) > time),
+    const counts = [rows, exampleRows, output].map((list) =>
+      firstIndex(list.length, (place) => (list[place]?.time ?? 0) > time),
     );
     if (counts.join() === passed) return;
     passed = counts.join();
     const title = output.length === 0 ? 'The programs printed nothing' : 'Output';
-    find('.logs').replaceChildren(
+    const about = `Messages that contain ${payload.example?.word}, the value of the failing operation`;
+    find('#example-messages').replaceChildren(
+      ...(exampleRows.length === 0 ? [] : [logBox(about, exampleRows, time, rowElements)]),
+    );
+    find('#traffic').replaceChildren(
       logBox('Messages and faults', rows, time, rowElements),
       ...(hasPrograms || output.length > 0 ? [logBox(title, output, time, outputElements)] : []),
     );
@@ -97,38 +114,56 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
   }
 
   function advance(passedMs: number): void {
-    const isSlow = nowUs >= violationUs - SLOW.beforeUs && nowUs < violationUs + SLOW.afterUs;
-    const nextUs = nowUs + passedMs * 1000 * (isSlow ? SLOW.pace : 1);
+    const beforeUs = nowUs();
+    const isSlow = beforeUs >= violationUs - SLOW.beforeUs && beforeUs < violationUs + SLOW.afterUs;
+    const nextUs = beforeUs + passedMs * 1000 * (isSlow ? SLOW.pace : 1);
     // It stops where the violation shows, and at the end.
-    const stopUs = nowUs < violationUs ? violationUs : toUs;
-    if (nextUs < stopUs) show(nextUs);
-    else stopAt(stopUs);
-  }
-
-  function stopAt(atUs: number): void {
-    playback.isPlaying = false;
-    show(Math.max(fromUs, atUs));
+    const stopUs = beforeUs < violationUs ? violationUs : toUs;
+    playedTo = at(Math.min(Math.ceil(nextUs), stopUs)).player;
+    state.amend({ player: playedTo });
+    if (nextUs >= stopUs) playback.isPlaying = false;
   }
 
   function redraw(): void {
     passed = '';
-    show(nowUs);
+    show();
   }
 
   const playback = new Playback(advance, (isPlaying) => {
     find('button').textContent = isPlaying ? 'Pause' : 'Play';
   });
-  choose();
+  state.bind(choice);
+  state.bind(withTest);
+  let isOpen = false;
+  state.subscribe(({ player }, changed) => {
+    if (changed('controls')) choose();
+    if (changed('player') && player !== playedTo) playback.isPlaying = false;
+    if (isOpen !== (player !== null)) {
+      isOpen = !isOpen;
+      root.open = isOpen;
+      passed = '';
+    }
+    if (changed('controls', 'player')) show();
+  });
   root.addEventListener('toggle', () => {
-    show(prefersReducedMotion() ? violationUs : startUs);
-    playback.isPlaying = root.open && !prefersReducedMotion();
+    // The state has opened or closed the fold, and not the reader.
+    if (root.open === isOpen) return;
+    const { selection, moment } = state.now;
+    const stillUs =
+      selection?.kind === 'message'
+        ? moment / 1000
+        : prefersReducedMotion()
+          ? violationUs
+          : undefined;
+    state.go(root.open ? at(stillUs ?? startUs) : { player: null });
+    playback.isPlaying = root.open && stillUs === undefined;
     if (root.open) root.scrollIntoView({ block: 'nearest' });
   });
   find('button').addEventListener('click', () => {
-    if (nowUs >= toUs) nowUs = startUs;
+    if (nowUs() >= toUs) state.go(at(startUs));
     playback.isPlaying = !playback.isPlaying;
   });
-  slider.addEventListener('input', () => stopAt(Number(slider.value)));
+  slider.addEventListener('input', () => state.go(at(Number(slider.value)), 'player'));
   for (const button of root.querySelectorAll<HTMLButtonElement>('[name=earlier], [name=later]')) {
     button.addEventListener('click', () => {
       const stopsUs = rows
@@ -137,41 +172,28 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
             button.value === 'any' || isExample || (kind !== '' && kind !== 'late'),
         )
         .map(({ time }) => time / 1000);
-      if (button.name === 'earlier') stopAt(stopsUs.findLast((us) => us < nowUs) ?? fromUs);
-      else stopAt(stopsUs.find((us) => us > nowUs) ?? toUs);
+      const earlierUs = stopsUs.findLast((us) => us < nowUs()) ?? fromUs;
+      const laterUs = stopsUs.find((us) => us > nowUs()) ?? toUs;
+      state.go(at(button.name === 'earlier' ? earlierUs : laterUs), 'player');
     });
   }
-  root.addEventListener('change', ({ target }) => {
-    if (target === slider) return;
-    choose();
-    redraw();
-  });
-  // The arrow keys belong to the slider and the menu here, and not to the timeline.
-  root.addEventListener('keydown', (event) => {
-    if (event.key.startsWith('Arrow')) event.stopPropagation();
-  });
   new ResizeObserver(redraw).observe(find('.toolbar'));
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 }
 
-function listRows(payload: Payload, trace: MessageTrace): readonly Row[] {
+function listRows({ payload, items }: Scene, trace: MessageTrace): readonly Row[] {
   const { faults, example } = payload;
   const marked = example && mentionsOf(example, trace.messages, wordsOfMessage);
-  const name = (end: Endpoint): string =>
-    typeof end === 'number' ? (trace.nodeNames[end - 1] ?? '') : end;
   const row = (time: number, kind: Row['kind'], text: string): Row => ({ time, kind, text });
-  const rowOf = ({ from, to, text, detail = '', sentUs, arrivedUs }: TracedMessage): Row => {
-    const words = `${name(from)} → ${name(to)}  ${text} ${detail}`.trimEnd();
-    if (arrivedUs === null) return row(sentUs * 1000, 'lost', `${words} (never arrived)`);
-    if (arrivedUs - sentUs < LATE_US) return row(sentUs * 1000, '', words);
-    const duration = formatDuration((arrivedUs - sentUs) * 1000);
-    return row(sentUs * 1000, 'late', `${words} (took ${duration})`);
-  };
-  const rows = trace.messages.map(
-    (one): Row => ({ ...rowOf(one), isExample: marked?.has(one) === true }),
-  );
+  const rows = trace.messages.map((message, index): Row => {
+    const { time, fate = '', text } = items.message[index] as Item;
+    return { ...row(time, fate, text), message, isExample: marked?.has(message) === true };
+  });
   for (const { kind, nodes, begun, verified, healed, evidence } of faults) {
-    const fault = nodes.length === 0 ? kind : `${kind} of ${nodes.map(name).join(', ')}`;
+    const fault =
+      nodes.length === 0
+        ? kind
+        : `${kind} of ${nodes.map((node) => endpointName(trace, node)).join(', ')}`;
     if (begun !== null) rows.push(row(begun, 'fault', `${fault} begins`));
     if (verified !== null) rows.push(row(verified, 'fault', `${fault} is verified: ${evidence}`));
     if (healed !== null) rows.push(row(healed, 'fault', `${fault} ends`));

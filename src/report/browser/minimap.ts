@@ -1,42 +1,43 @@
 /** The whole run in one strip: how busy it was, where faults held, where anomalies are, and the window. */
 import { emptyStrip } from './canvas.ts';
 import type { Scene } from './scene.ts';
+import type { PageState } from './state.ts';
 
 const HEIGHT = 34;
 
 export class Minimap {
   readonly #canvas: HTMLCanvasElement;
   readonly #scene: Scene;
-  #grip: number | null = null;
 
-  constructor(canvas: HTMLCanvasElement, scene: Scene) {
+  constructor(canvas: HTMLCanvasElement, scene: Scene, state: PageState) {
     this.#canvas = canvas;
     this.#scene = scene;
+    const { view } = scene;
+    let drag: { readonly grip: number; readonly gesture: string } | null = null;
+    const move = ({ offsetX }: PointerEvent): void => {
+      if (drag === null) return;
+      const from = this.#time(offsetX) - drag.grip;
+      state.go(view.within(from, from + view.span), drag.gesture);
+    };
     canvas.addEventListener('pointerdown', (event) => {
       canvas.setPointerCapture(event.pointerId);
       const time = this.#time(event.offsetX);
-      const { view } = scene;
       const isInside = time >= view.from && time <= view.to && !view.isFitted;
-      this.#grip = isInside ? time - view.from : view.span / 2;
-      this.#move(time);
+      drag = {
+        grip: isInside ? time - view.from : view.span / 2,
+        gesture: `drag ${event.timeStamp}`,
+      };
+      move(event);
     });
-    canvas.addEventListener('pointermove', (event) => {
-      if (this.#grip !== null) this.#move(this.#time(event.offsetX));
-    });
-    canvas.addEventListener('pointerup', () => {
-      this.#grip = null;
+    canvas.addEventListener('pointermove', move);
+    canvas.addEventListener('lostpointercapture', () => {
+      drag = null;
     });
   }
 
   #time(x: number): number {
     const { view } = this.#scene;
     return ((x - view.left) / view.width) * view.end;
-  }
-
-  #move(time: number): void {
-    const { view } = this.#scene;
-    const from = time - (this.#grip ?? 0);
-    view.show(from, from + view.span);
   }
 
   draw(): void {

@@ -4,6 +4,7 @@ import { drawAxis } from './chart.ts';
 import { drawFaults, drawFaultTints } from './draw-lanes.ts';
 import { drawLatency, drawLosses, drawRate, latencyScale } from './draw-plots.ts';
 import { overviewLayout, type Scene } from './scene.ts';
+import type { PageState } from './state.ts';
 import { View } from './view.ts';
 
 export class Overview {
@@ -12,9 +13,9 @@ export class Overview {
   readonly #main: Scene;
   readonly #scene: Scene;
 
-  constructor(canvas: HTMLCanvasElement, main: Scene, choose: (time: number) => void) {
+  constructor(canvas: HTMLCanvasElement, main: Scene, state: PageState) {
     const { payload, faultRows } = main;
-    const view = new View(payload.end, () => {});
+    const view = new View(payload.end);
     const pen = canvas.getContext('2d') as CanvasRenderingContext2D;
     this.#canvas = canvas;
     this.#main = main;
@@ -23,9 +24,9 @@ export class Overview {
     canvas.after(this.#frame);
     canvas.addEventListener('click', ({ offsetX }) => {
       if (offsetX < view.left) return;
-      const time = Math.min(payload.end, view.time(offsetX));
-      main.view.show(time - main.view.span / 2, time + main.view.span / 2);
-      choose(time);
+      const moment = Math.min(payload.end, view.moment(offsetX));
+      const half = main.view.span / 2;
+      state.go({ ...view.within(moment - half, moment + half), moment });
     });
   }
 

@@ -1,5 +1,6 @@
 /** The data that the panels draw, and the position of each panel. */
 import type { NodeWord } from '../../base/node-word.ts';
+import type { Endpoint } from '../../harness/messages/message-trace.ts';
 import type { Payload, PayloadFault } from '../payload.ts';
 import type { Lane, Operations } from './columns.ts';
 import type { Theme } from './theme.ts';
@@ -32,9 +33,35 @@ export interface Layout {
   readonly laneHeight: number;
 }
 
+/** A finding, a fault, a log line or a message. */
+export interface Item {
+  readonly time: number;
+  readonly text: string;
+  /** The nodes, clients and services that it is about. */
+  readonly ends: readonly Endpoint[];
+  readonly fate?: 'late' | 'lost';
+}
+
+/** Something that the reader can choose. `index` is the row of an operation, the number of a node, or a place in `Scene.items`. */
+export interface Hit {
+  readonly kind: 'op' | 'node' | keyof Scene['items'];
+  readonly index: number;
+}
+
+/** Returns the item whose details the page shows. */
+export function chosenIn(state: {
+  readonly selection: Hit | null;
+  readonly finding: number | null;
+}): Hit | null {
+  const { selection, finding } = state;
+  return selection ?? (finding === null ? null : { kind: 'finding', index: finding });
+}
+
+/** `matches`, `selected`, `anomaly`, `moment` and the window of `view` follow the page's state. Only its listeners set them. */
 export interface Scene {
   readonly payload: Payload;
   readonly operations: Operations;
+  readonly items: Readonly<Record<'finding' | 'fault' | 'line' | 'message', readonly Item[]>>;
   readonly lanes: readonly Lane[];
   /** Row of each fault in its panel. Overlapping faults have different rows. */
   readonly faultRows: readonly number[];

@@ -1,73 +1,102 @@
 /**
- * `path:/r/3 client:4 server:2 f:write err:ConnectionLoss outcome:info word`: every term must match.
- * Text terms are looked up once in the dictionary. So a query costs one pass over small integers, for runs of
- * every size.
+ * `path:/r/3 client:4 server:2 f:write err:ConnectionLoss outcome:info word`: every term must match. The search covers operations,
+ * findings, faults, log lines and messages. For operations, a text term is looked up once in the dictionary, so a query costs one
+ * pass over small integers.
  */
-import type { Payload } from '../payload.ts';
+import { clientEndpoint } from '../../harness/messages/message-trace.ts';
 import { operationTypes } from '../payload.ts';
-import { type Operations, type TextColumn, textColumns } from './columns.ts';
+import { type TextColumn, textColumns } from './columns.ts';
+import type { Hit, Item, Scene } from './scene.ts';
 
-type Test = (row: number) => boolean;
+interface Test {
+  readonly operation: (row: number) => boolean;
+  /** Absent if only operations have the field. */
+  readonly item?: (item: Item) => boolean;
+  readonly isText?: true;
+}
 
-const textFields: Readonly<Record<string, readonly TextColumn[]>> = {
-  path: ['key', 'value', 'result'],
-  key: ['key'],
-  value: ['value', 'result'],
-  session: ['session'],
-  err: ['error'],
-  error: ['error'],
-  f: ['f'],
-  op: ['op'],
-};
+const textFields = new Map<string, readonly TextColumn[]>(
+  Object.entries({
+    path: ['key', 'value', 'result'],
+    key: ['key'],
+    value: ['value', 'result'],
+    session: ['session'],
+    err: ['error'],
+    error: ['error'],
+    f: ['f'],
+    op: ['op'],
+  } as const),
+);
 
 export interface SearchResult {
   /** Null if the query is empty or not valid. All operations are then drawn alike. */
   readonly matches: Uint8Array | null;
-  readonly rows: readonly number[];
-  readonly error: string | undefined;
+  /** By time. */
+  readonly hits: readonly (Hit & { readonly time: number })[];
+  readonly error?: string;
 }
 
-export function search(query: string, payload: Payload, operations: Operations): SearchResult {
+export function search(query: string, scene: Scene): SearchResult {
+  const { operations, items, payload } = scene;
   const terms = query.trim().split(/\s+/).filter(Boolean);
-  if (terms.length === 0) return { matches: null, rows: [], error: undefined };
+  if (terms.length === 0) return { matches: null, hits: [] };
   const tests: Test[] = [];
   for (const term of terms) {
-    const test = testOf(term, payload, operations);
-    if (typeof test === 'string') return { matches: null, rows: [], error: test };
+    const test = testOf(term, scene);
+    if (typeof test === 'string') return { matches: null, hits: [], error: test };
     tests.push(test);
   }
+  const hits = (['finding', 'fault', 'line', 'message'] as const).flatMap((kind) =>
+    items[kind].flatMap((item, index): SearchResult['hits'] =>
+      tests.every((test) => test.item?.(item)) ? [{ kind, index, time: item.time }] : [],
+    ),
+  );
+  // A finding may describe its operations in other words than the history, such as `setData /r/1` for `cas r1`.
+  const described = new Set(
+    hits.flatMap(({ kind, index }) => (kind === 'finding' && payload.anomalies[index]?.rows) || []),
+  );
   const matches = new Uint8Array(operations.count);
-  const rows: number[] = [];
   for (let row = 0; row < operations.count; row++) {
-    if (!tests.every((test) => test(row))) continue;
+    const isDescribed = described.has(row);
+    if (!tests.every((test) => (isDescribed && test.isText) || test.operation(row))) continue;
     matches[row] = 1;
-    rows.push(row);
+    hits.push({ kind: 'op', index: row, time: operations.start[row] as number });
   }
-  return { matches, rows, error: undefined };
+  return { matches, hits: hits.sort((a, b) => a.time - b.time) };
 }
 
-function testOf(term: string, payload: Payload, operations: Operations): Test | string {
+function testOf(term: string, scene: Scene): Test | string {
+  const { payload, operations } = scene;
   const colon = term.indexOf(':');
   const field = colon > 0 ? term.slice(0, colon).toLowerCase() : '';
   const wanted = term.slice(colon + 1).toLowerCase();
-  const columns = field === payload.positionName ? (['position'] as const) : textFields[field];
+  const isPosition = field === payload.positionName;
+  const columns = isPosition ? (['position'] as const) : textFields.get(field);
   const isField = columns !== undefined || numberFields.has(field) || outcomeFields.has(field);
-  if (!isField) return textTest(term.toLowerCase(), textColumns, payload, operations);
-  if (wanted === '') return () => true;
+  // Words that are copied from a sentence come with its quotes and punctuation.
+  if (!isField)
+    return textTest(term.toLowerCase().replace(PUNCTUATION, '') || term, textColumns, scene);
+  if (wanted === '') return { operation: () => true, item: () => true };
   if (outcomeFields.has(field)) {
     const type = operationTypes.findIndex((name) => name.startsWith(wanted));
-    if (type < 0) return `“${wanted}” is not an outcome; there are ${operationTypes.join(', ')}.`;
-    return (row) => operations.type[row] === type;
+    if (type < 0) return `“${wanted}” is not an outcome. Use ${operationTypes.join(', ')}.`;
+    return { operation: (row) => operations.type[row] === type };
   }
   const column = numberFields.get(field);
   if (column !== undefined) {
     const number = Number(wanted.replace(/^[a-z]+(?=\d)/, ''));
-    if (!Number.isInteger(number)) return `“${wanted}” is not a number; write ${field}:4.`;
-    return (row) => operations[column][row] === number;
+    if (!Number.isInteger(number)) return `“${wanted}” is not a number. An example is ${field}:4.`;
+    const end = column === 'node' ? number : clientEndpoint(number);
+    return {
+      operation: (row) => operations[column][row] === number,
+      ...(column !== 'index' && { item: ({ ends }: Item) => ends.includes(end) }),
+    };
   }
-  return textTest(wanted, columns ?? textColumns, payload, operations);
+  const test = textTest(wanted, columns ?? textColumns, scene);
+  return isPosition || field === 'path' ? test : { operation: test.operation };
 }
 
+const PUNCTUATION = /^["“(]+|["”),;:.]+$/g;
 const outcomeFields = new Set(['outcome', 'type']);
 const numberFields = new Map<string, 'client' | 'node' | 'index'>([
   ['client', 'client'],
@@ -79,8 +108,7 @@ const numberFields = new Map<string, 'client' | 'node' | 'index'>([
 function textTest(
   wanted: string,
   columns: readonly TextColumn[],
-  payload: Payload,
-  operations: Operations,
+  { payload, operations }: Scene,
 ): Test {
   const hits = new Uint8Array(payload.texts.length);
   for (const [index, text] of payload.texts.entries()) {
@@ -88,5 +116,9 @@ function textTest(
   }
   hits[0] = 0;
   const arrays = columns.map((column) => operations.texts[column]);
-  return (row) => arrays.some((array) => hits[array[row] as number] === 1);
+  return {
+    operation: (row) => arrays.some((array) => hits[array[row] as number] === 1),
+    item: ({ text }) => text.toLowerCase().includes(wanted),
+    isText: true,
+  };
 }

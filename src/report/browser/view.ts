@@ -1,19 +1,27 @@
 /** The window of time that every panel shows, and the mapping between nanoseconds and pixels. */
 const SPAN_MIN_NS = 2_000;
 
+export interface TimeWindow {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Its methods only compute windows. The page's state decides which window is shown. */
 export class View {
   readonly end: number;
   from = 0;
   to: number;
   left = 0;
   width = 1;
-  readonly #onChange: () => void;
 
-  constructor(end: number, onChange: () => void) {
+  constructor(end: number) {
     // Some space, so that the last operation does not touch the edge.
     this.end = end * 1.005;
     this.to = this.end;
-    this.#onChange = onChange;
+  }
+
+  get whole(): TimeWindow {
+    return { from: 0, to: this.end };
   }
 
   get span(): number {
@@ -32,37 +40,38 @@ export class View {
     return this.from + ((x - this.left) / this.width) * this.span;
   }
 
-  show(from: number, to: number): void {
-    const span = Math.min(this.end, Math.max(SPAN_MIN_NS, to - from));
-    const middle = (from + to) / 2;
-    this.from = Math.max(0, Math.min(this.end - span, middle - span / 2));
-    this.to = this.from + span;
-    this.#onChange();
+  /** Returns the time at a pixel with no more digits than the pixel can mean, because the address shows it. */
+  moment(x: number): number {
+    const step = 10 ** Math.max(0, Math.floor(Math.log10(this.span / this.width)));
+    return Math.max(0, Math.round(this.time(x) / step) * step);
   }
 
-  fit(): void {
-    this.show(0, this.end);
+  /** Returns the nearest window that lies within the run. */
+  within(from: number, to: number): TimeWindow {
+    const span = Math.min(this.end, Math.max(SPAN_MIN_NS, to - from));
+    const start = Math.max(0, Math.min(this.end - span, (from + to - span) / 2));
+    return { from: start, to: start + span };
   }
 
   /** `factor` below 1 zooms in; `around` stays where it is. */
-  zoom(factor: number, around = (this.from + this.to) / 2): void {
+  zoomed(factor: number, around = (this.from + this.to) / 2): TimeWindow {
     const span = Math.min(this.end, Math.max(SPAN_MIN_NS, this.span * factor));
-    const share = (around - this.from) / this.span;
-    const from = around - span * share;
-    this.show(from, from + span);
+    const from = around - (span * (around - this.from)) / this.span;
+    return this.within(from, from + span);
   }
 
-  pan(share: number): void {
-    this.show(this.from + this.span * share, this.to + this.span * share);
+  panned(share: number): TimeWindow {
+    return this.within(this.from + this.span * share, this.to + this.span * share);
   }
 
-  /** Brings a moment into view, and close enough to see it. */
-  reveal(from: number, to: number): void {
+  /** Returns a window in which a time is visible and wide enough to see: `shown`, if that is such a window. */
+  revealing(shown: TimeWindow, from: number, to: number): TimeWindow {
     const wanted = Math.max(to - from, 1);
-    const isVisible = from >= this.from && to <= this.to;
-    if (isVisible && wanted > this.span / 400) return;
-    const span = Math.min(this.span, Math.max(wanted * 12, SPAN_MIN_NS * 10));
-    this.show((from + to - span) / 2, (from + to + span) / 2);
+    const before = shown.to - shown.from;
+    const isVisible = from >= shown.from && to <= shown.to;
+    if (isVisible && wanted > before / 400) return { from: shown.from, to: shown.to };
+    const span = Math.min(before, Math.max(wanted * 12, SPAN_MIN_NS * 10));
+    return this.within((from + to - span) / 2, (from + to + span) / 2);
   }
 }
 
