@@ -3,8 +3,8 @@
  *
  * - `npx tsx tools/scripts/picture.ts`: the animated picture of the playground. The clock of the page stands still
  *   between two frames, so that every host records the same film.
- * - `npx tsx tools/scripts/picture.ts REPORT`: the picture of docs/start/reading-a-failure.md, from the report that `shrink` writes
- *   after `zoo run half-is-enough`.
+ * - `npx tsx tools/scripts/picture.ts REPORT`: the picture of docs/start/reading-a-failure.md. REPORT is the report that `shrink` writes
+ *   for that page's example. Run the example with the installed package, so that the report shows `npx umpire` commands.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -122,21 +122,16 @@ async function recordPlayground(browser: Browser): Promise<void> {
   }
 }
 
-/** From the headline to the end of the logs. */
+/** The first screen: the headline and the timeline. */
 async function recordReport(browser: Browser, report: string): Promise<void> {
   const view = await browser.newPage({
-    viewport: { width: 1200, height: 1600 },
+    viewport: { width: 1200, height: 676 },
     colorScheme: 'light',
   });
   await view.goto(pathToFileURL(resolve(report)).href);
   await view.waitForSelector('.involved');
-  const logs = await view.locator('#logs').boundingBox();
-  if (logs === null) throw new Error(`${report} shows no logs`);
-  const path = join(projectRoot, 'docs/images/split-brain.png');
-  await view.screenshot({
-    path,
-    clip: { x: 0, y: 0, width: 1200, height: logs.y + logs.height + 8 },
-  });
+  const path = join(projectRoot, 'docs/images/duplicate-id.png');
+  await view.screenshot({ path });
   process.stdout.write(`${path}\n`);
 }
 
