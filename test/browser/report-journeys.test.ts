@@ -162,7 +162,7 @@ describe.skipIf(chromiumPath === undefined)('a reader of a report', () => {
     await visit();
     const before = await entries();
     await page.click('#messages > summary');
-    await expect.poll(() => parameter('player'), { timeout: 20_000 }).toBe('9.3');
+    await expect.poll(() => parameter('player')).toBe('9.3');
     expect(await entries()).toBe(before + 1);
     await reload();
     expect(await page.textContent('#messages output')).toBe('9.300 s');
