@@ -91,8 +91,8 @@ function writeStoredReports(directory: RunDirectory, known: Known): WrittenRepor
   }
 }
 
-/** These folders of a run hold files of its nodes, whatever their names are. */
-const ofNodes = new Set(['events', 'servers', 'nodes']);
+/** These folders of a run hold no other runs, whatever their files are called: the nodes' files, and the plan that `shrink` saves. */
+const partsOfRun = new Set(['events', 'servers', 'nodes', 'regression']);
 
 /**
  * Writes the reports of all results in and below a directory. Returns those that are not part of another one: one for a run or
@@ -119,7 +119,7 @@ function writeBelow(path: string, known: Known): WrittenReport[] {
   const own = hasResult ? writeStoredReports(new RunDirectory(path), known) : undefined;
   const isRun = existsSync(join(path, 'plan.json'));
   const inner = readdirSync(path, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && !(isRun && ofNodes.has(entry.name)))
+    .filter((entry) => entry.isDirectory() && !(isRun && partsOfRun.has(entry.name)))
     .flatMap(({ name }) => writeBelow(join(path, name), known));
   return own === undefined ? inner : [own];
 }

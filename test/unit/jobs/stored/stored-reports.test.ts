@@ -1,5 +1,5 @@
 /** `report` on the jobs of a release, and on damaged ones. `test/simulation/report-again.test.ts` has the jobs of this code. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -33,6 +33,17 @@ test('the commands of a moved run name its present place', async () => {
   const run = unpack('ca8249e8', 'runs/planted');
   await umpire('report', join(run, 'plan.json'));
   expect(readFileSync(join(run, 'summary.md'), 'utf8')).toMatch(/replay -- \S+runs.planted'?\n/);
+});
+
+test('the regression plan inside a shrunk run gets no report', async () => {
+  const run = unpack('ca8249e8', 'runs/planted');
+  for (const name of ['plan.json', 'result.json'])
+    cpSync(join(run, name), join(run, 'regression', name));
+  expect((await umpire('report', run)).exitCode).toBe(0);
+  expect(Object.keys(filesIn(join(run, 'regression'))).sort()).toEqual([
+    'plan.json',
+    'result.json',
+  ]);
 });
 
 test.each([
