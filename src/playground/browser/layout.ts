@@ -30,7 +30,7 @@ interface Space {
 
 function spaceOf(width: number): Space {
   if (width < 620) return { out: 58, x: 86, y: 92, below: 18, square: 54 };
-  if (width < 860) return { out: 84, x: 130, y: 120, below: 0, square: 68 };
+  if (width < 860) return { out: 84, x: 130, y: 120, below: 12, square: 68 };
   return { out: 102, x: 158, y: 132, below: 0, square: 68 };
 }
 
