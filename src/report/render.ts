@@ -111,7 +111,7 @@ ${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables
   }
   const { result } = input;
   const { checks, faults, goals, replay } = result;
-  const verified = faults.filter(hasCounted).length;
+  const verified = countVerified(result);
   const reached = goals.filter(({ count }) => count > 0).length;
   return html`${failureHeadline(input, failure, note)}${timelineSection(input, failure)}
 ${folded('All findings', findingsNote(result), whySection(input))}
@@ -155,7 +155,7 @@ export function runFacts(input: ReportInput): Headline['facts'] {
     totals.fail += fail;
     totals.info += info;
   }
-  const verified = result.faults.filter(hasCounted).length;
+  const verified = countVerified(result);
   const owed = result.goals.filter(({ isOwed }) => isOwed);
   const end = endOfRun(input);
   const work: Headline['facts'] = [
@@ -289,4 +289,11 @@ export function countOperations({ counts }: RunResult): number {
 export function footer(): Html {
   return html`<footer>Written by Umpire. This report is a single file that works offline.
 An operation with the outcome <b>ok</b> took effect, one with <b>fail</b> did not, and one with <b>info</b> may have.</footer>`;
+}
+
+/** A pass rests only on faults that overlapped operations. The cause of a violation can also be a fault between two operations. */
+function countVerified({ verdict, faults }: RunResult): number {
+  return faults.filter((fault) =>
+    verdict === 'violation' ? fault.verified !== undefined : hasCounted(fault),
+  ).length;
 }

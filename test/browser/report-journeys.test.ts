@@ -192,6 +192,9 @@ describe.skipIf(chromiumPath === undefined)('a reader of a report', () => {
       .poll(() => page.textContent('#list-caption'))
       .toBe('1 matching operation in the window');
 
+    await page.fill('#search', 'value:424');
+    expect(await page.textContent('#search-result')).toBe('0 matches');
+
     await page.fill('#search', 'select');
     expect(await page.textContent('#matches p')).toContain('Matches 1 to 50 of 200.');
 

@@ -36,7 +36,9 @@ export function countedOverlaps(
     faultsThatMet(faults, placeOf(call), spanOf(call)),
   );
   const which = anomalies.length < MAX_ANOMALIES_PER_KIND ? '' : 'the first ';
-  return `of the calls behind ${which}${counted(calls.size, 'duplicate')}, ${countByKind(overlapped)}`;
+  const subject = `the calls behind ${which}${counted(calls.size, 'duplicate')}`;
+  if (overlapped.flat().length === 0) return `no fault overlapped ${subject}`;
+  return `of ${subject}, ${countByKind(overlapped)}`;
 }
 
 /** `3 overlapped kill, 1 overlapped no fault`. An instance counts once for each kind of its faults. */

@@ -47,7 +47,7 @@ interface NamedFaultsJudgement {
   readonly notes: readonly string[];
 }
 
-type Result = Pick<RunResult, 'workload' | 'faults' | 'notInjected'>;
+type Result = Pick<RunResult, 'workload' | 'verdict' | 'faults' | 'notInjected'>;
 
 /** `results`: all runs of the request. A shard is not judged, because another shard may have the fault. */
 export function judgeNamedFaults(
@@ -90,8 +90,9 @@ export function judgeNamedFaults(
 
 function withoutFaults(results: readonly Result[]): string[] {
   const untested = new Set(results.map(({ workload }) => workload));
-  for (const { workload, faults } of results)
-    if (faults.some(hasCounted)) untested.delete(workload);
+  // A violation can end a run before its first fault.
+  for (const { workload, verdict, faults } of results)
+    if (verdict === 'violation' || faults.some(hasCounted)) untested.delete(workload);
   if (untested.size === 0) return [];
   return [
     `No fault affected the workload ${[...untested].join(', ')}. For a run without faults, use --nemesis none.`,

@@ -24,7 +24,9 @@ export async function shrinkInSimulation(
   given: RunContext,
   options: ShrinkOptions = {},
 ): Promise<ShrunkRun> {
-  given.progress.update(`shrinking ${sizeOf(plan, options.failed?.result)}`);
+  // Only the first run shows how much of the plan is performed.
+  const { failed } = options;
+  given.progress.update(failed ? `shrinking ${sizeOf(plan, failed.result)}` : 'shrinking');
   const context = { ...given, signal: new AbortController().signal };
   const pool = await openPool(context, plan.zoo, 1);
   try {

@@ -75,7 +75,7 @@ function testOf(term: string, scene: Scene): Test | string {
   const isField = columns !== undefined || numberFields.has(field) || outcomeFields.has(field);
   // Words that are copied from a sentence come with its quotes and punctuation.
   if (!isField)
-    return textTest(term.toLowerCase().replace(PUNCTUATION, '') || term, textColumns, scene);
+    return textTest(term.toLowerCase().replace(PUNCTUATION, '') || term, shownColumns, scene);
   if (wanted === '') return { operation: () => true, item: () => true };
   if (outcomeFields.has(field)) {
     const type = operationTypes.findIndex((name) => name.startsWith(wanted));
@@ -96,6 +96,8 @@ function testOf(term: string, scene: Scene): Test | string {
   return isPosition || field === 'path' ? test : { operation: test.operation };
 }
 
+/** The id of an operation in the plan, such as `c3-1`, is not shown, so only `op:` searches it. */
+const shownColumns = textColumns.filter((column) => column !== 'op');
 const PUNCTUATION = /^["“(]+|["”),;:.]+$/g;
 const outcomeFields = new Set(['outcome', 'type']);
 const numberFields = new Map<string, 'client' | 'node' | 'index'>([
@@ -105,20 +107,28 @@ const numberFields = new Map<string, 'client' | 'node' | 'index'>([
   ['index', 'index'],
 ]);
 
+/** Any part of a word matches, but only a whole number: `3-1` finds neither `3-10` nor `13-1`. */
+function patternOf(wanted: string): RegExp {
+  const before = /^\d/.test(wanted) ? '(?<!\\d)' : '';
+  const after = /\d$/.test(wanted) ? '(?!\\d)' : '';
+  return new RegExp(before + wanted.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&') + after, 'i');
+}
+
 function textTest(
   wanted: string,
   columns: readonly TextColumn[],
   { payload, operations }: Scene,
 ): Test {
+  const pattern = patternOf(wanted);
   const hits = new Uint8Array(payload.texts.length);
   for (const [index, text] of payload.texts.entries()) {
-    if (text.toLowerCase().includes(wanted)) hits[index] = 1;
+    if (pattern.test(text)) hits[index] = 1;
   }
   hits[0] = 0;
   const arrays = columns.map((column) => operations.texts[column]);
   return {
     operation: (row) => arrays.some((array) => hits[array[row] as number] === 1),
-    item: ({ text }) => text.toLowerCase().includes(wanted),
+    item: ({ text }) => pattern.test(text),
     isText: true,
   };
 }

@@ -17,6 +17,14 @@ describe('report page', () => {
     expect(still).toContain('required, missed');
   });
 
+  it('counts a fault between two operations as verified in a violation', () => {
+    const input = sampleRun({ operations: 40 });
+    const fault = input.result.faults.find(({ verified }) => verified !== undefined);
+    const faults = [{ ...fault, overlappedOperations: 0 }];
+    const page = renderReport({ ...input, result: { ...input.result, faults } });
+    expect(page).toContain('1 of 1 verified');
+  });
+
   it('shows zxids only for a system that has them', () => {
     const input = sampleRun({ operations: 40 });
     const still = (page: string) => page.replace(/<script[\s\S]*?<\/script>/g, '');

@@ -51,6 +51,14 @@ test('a named fault that met nothing says why', () => {
   ]);
 });
 
+test('a violation before the first fault gets no advice to run without faults', () => {
+  const reasonsOf = (verdict) =>
+    judgeNamedFaults({ nemesis: ['kill'], isFaultRequired: true }, [runWith([], { verdict })])
+      .reasons;
+  expect(reasonsOf('pass')).toEqual([expect.stringContaining('--nemesis none')]);
+  expect(reasonsOf('violation')).toEqual([]);
+});
+
 test('faults that the user has not named need not run', () => {
   expect(judgeNamedFaults({ nemesis: ['kill'] }, [runWith([])])).toEqual({
     reasons: [],
