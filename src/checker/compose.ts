@@ -54,7 +54,7 @@ export function checkSafely<Evidence>(
         verdict: 'unknown',
         looked: 0,
         items: 'items',
-        summary: `the checker broke: ${why}`,
+        summary: `the checker crashed: ${why}`,
         anomalies: [],
       },
     ];
@@ -81,6 +81,6 @@ function honest(name: string, given: CheckResult): CheckResult {
   return {
     ...result,
     verdict: 'not-exercised',
-    summary: `there were no ${result.items} to look at`,
+    summary: `there were no ${result.items} to check`,
   };
 }

@@ -68,14 +68,15 @@ function whyUnpaired(
 ): string | undefined {
   if (process === 'nemesis') return undefined;
   if (type === 'invoke') {
-    if (open !== undefined) return `process ${process} is busy since entry ${open.invoke.index}`;
+    if (open !== undefined)
+      return `process ${process} has not completed the operation that it invoked in entry ${open.invoke.index}`;
     return crashed.has(process)
-      ? `process ${process} ended as info and must not come back`
+      ? `process ${process} cannot invoke another operation after an info event`
       : undefined;
   }
-  if (open === undefined) return `process ${process} completes what it never invoked`;
+  if (open === undefined) return `process ${process} completes an operation that it never invoked`;
   if (open.f === f && (key === undefined || key === open.key)) return undefined;
-  return `it completes ${`${open.f} ${open.key ?? ''}`.trim()} as ${f} ${key ?? ''}`.trim();
+  return `the invocation has ${`${open.f} ${open.key ?? ''}`.trim()}, but its completion has ${f} ${key ?? ''}`.trim();
 }
 
 /**

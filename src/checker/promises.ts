@@ -8,12 +8,13 @@ const promises: ReadonlyMap<string, string> = new Map(
     'unique-ids': 'no id is given twice',
     'counter-bounds':
       'every read lies between the least and the greatest sum that was possible during it',
-    'g-counter': 'every final read is the sum of all acknowledged adds and of some unanswered ones',
+    'g-counter':
+      'every final read is the sum of all acknowledged adds and of some adds without a response',
     'pn-counter':
-      'every final read is the sum of all acknowledged adds and of some unanswered ones',
+      'every final read is the sum of all acknowledged adds and of some adds without a response',
     kafka:
       'every log has one order, no acknowledged record is lost, and consumers read without gaps',
-    bank: 'every read has the whole total',
+    bank: 'in every read, the balances add up to the expected total',
     'long-fork': 'all reads see the writes in one order',
     causal: 'each operation on a register sees the one that it is linked to',
     'causal-reverse': 'a read that sees a write also sees what was acknowledged before that write',
@@ -21,7 +22,7 @@ const promises: ReadonlyMap<string, string> = new Map(
     'rw-register': 'the transactions on registers keep their isolation level',
     'fresh-reads': 'a read shows at least the writes that were acknowledged before it began',
     stats: 'every kind of operation succeeds at least once',
-    'unhandled-errors': 'every error is a known one',
+    'unhandled-errors': 'no operation fails with an unexpected error',
   }),
 );
 

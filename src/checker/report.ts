@@ -83,7 +83,7 @@ export class Findings {
       case 'unknown':
         return this.#unknown.join('; ');
       case 'not-exercised':
-        return `there were no ${items} to look at`;
+        return `there were no ${items} to check`;
       default:
         return `${good} (${this.looked} ${items})`;
     }

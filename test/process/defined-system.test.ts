@@ -306,7 +306,7 @@ describe('a mistake is a harness error that names it:', () => {
         operations: { get: read },
         check: registerModel(),
       }),
-      /the model register has no get; it has read, write/,
+      /the register model has no operation get; it has read, write/,
     ],
   };
 

@@ -63,6 +63,6 @@ test.each(['counter, ones', 'counter, amounts', 'counter, increments', 'sequence
 test('a core that stays large is shown as an excerpt, and is not called a contradiction', () => {
   const { text, parts } = checkLong('semaphore, tried', { lie: 'near', operations: 10_000 });
   expect(parts[0].violation.explanation.core).toHaveLength(12);
-  expect(text).toContain('The budget ended before a small set');
+  expect(text).toContain('The search reached its limit before a small set');
   expect(text).not.toContain('contradict one another');
 });

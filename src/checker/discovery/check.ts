@@ -85,7 +85,7 @@ export function checkNodesAnswer(
     const what = `got no list from a living node since ${formatTime(since)}: ${answer.error ?? answer.type}`;
     add(findings, 'living-node-silent', lookUp, what, []);
   }
-  return findings.result('nodes-answer', 'look-ups', 'Every living node answered');
+  return findings.result('nodes-answer', 'look-ups', 'Every live node responded');
 }
 
 /** After a quiet time every node lists all living providers. */
@@ -142,7 +142,7 @@ function add(
     kind,
     ...inClauses(
       `${clientOf(invoke)} ${what}`,
-      ` (asked at ${formatTime(from)}, answered ${whenAndWhere(answer ?? invoke)})`,
+      ` (asked at ${formatTime(from)}, completed ${whenAndWhere(answer ?? invoke)})`,
     ),
     entries: [...entries, invoke.index],
     time: from,

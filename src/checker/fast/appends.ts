@@ -219,7 +219,7 @@ class Appends<Content> {
     const [one, two] = [writers[at] as number, spelling.writers[at] as number];
     const why =
       `one read has ${this.#show(one)} where another has ${this.#show(two)}: ` +
-      'neither can be a beginning of the other';
+      'neither can be a prefix of the other';
     return this.#refute([one, two], [epoch.reads[0] as Read<Content>, read], why);
   }
 

@@ -161,7 +161,7 @@ class Fifo {
     const isUnexplained =
       this.#container.crashedRemovals.length > 0 && (a.remove === undefined || a.isLost);
     const crashed = isUnexplained
-      ? ', and too few unanswered dequeues had begun to have taken it'
+      ? ', and too few dequeues without a response had begun to have taken it'
       : '';
     return violation(this.#history, this.#rowsOf([a, b]), why + crashed);
   }

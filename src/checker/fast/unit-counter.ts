@@ -155,7 +155,10 @@ class UnitCounter {
   }
 
   #tooFew({ op, value }: Placed): FastResult {
-    return this.#refute([op], `${value} was returned before so many increments can have happened`);
+    return this.#refute(
+      [op],
+      `${value} was returned before that many increments could have happened`,
+    );
   }
 
   #tooMany({ op, value }: Placed, at: number): FastResult {

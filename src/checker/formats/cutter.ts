@@ -125,6 +125,6 @@ export class JsonObjects {
   #between(char: string): void {
     if (char === '[' && this.#array === 'possible') this.#array = 'open';
     else if (char === ']' && this.#array === 'open') this.#array = 'over';
-    else if (!/[\s,]/.test(char)) this.#fail(`an event is an object, not ${char}`);
+    else if (!/[\s,]/.test(char)) this.#fail(`an event must be an object, not ${char}`);
   }
 }

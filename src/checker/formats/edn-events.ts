@@ -72,7 +72,7 @@ export class EdnEvents {
     else if (char === this.#closer) this.#closer = undefined;
     else if (this.#closer === undefined && '[('.includes(char))
       this.#closer = char === '[' ? ']' : ')';
-    else throw new EdnError(line, 'an event is a map');
+    else throw new EdnError(line, 'an event must be a map');
     return true;
   }
 

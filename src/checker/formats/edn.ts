@@ -270,7 +270,7 @@ export class EdnReader {
     while (quoteOrEscape.exec(text)?.[0] === '\\') quoteOrEscape.lastIndex++;
     const end = quoteOrEscape.lastIndex;
     this.#at = end === 0 ? text.length : end;
-    if (end === 0) this.#fail('a text does not end');
+    if (end === 0) this.#fail('a string has no closing quote');
     const raw = text.slice(from, end - 1);
     this.#line += lineEndsIn(raw);
     return raw.replace(/\\(u[\da-fA-F]{4}|.)/gs, (_, code: string) => unescaped(code));

@@ -115,7 +115,7 @@ export class Events {
   #findStrayAnswer(fields: Fields, line: number): void {
     const field = ANSWER_FIELDS.find((name) => !isNothing(fields[name]) && fields[name] !== 'ok');
     if (field === undefined) return;
-    const why = `the answer belongs in "value", and "${field}" is not judged`;
+    const why = `the result belongs in "value", and "${field}" is not checked`;
     const isNeeded =
       fields[field] === false || (fields[field] !== true && !UPDATES.test(String(fields.f)));
     if (fields.value === undefined && isNeeded)
@@ -134,7 +134,7 @@ export class Events {
       throw new HistoryFormatError(
         this.#firstLine,
         'process',
-        'it completes what it never invoked',
+        'it completes an operation that it never invoked',
       );
     }
     this.#builder.push({ ...event, type: 'invoke' } as HistoryEvent, line);

@@ -37,7 +37,7 @@ export function logEvent(coloured: string, line: number): Fields | undefined {
   // The maps that Jepsen prints into its log have lines of keywords too, but no tabs.
   if (name === ':nemesis' || (isNamed && !text.includes(`\t:${type}`))) return undefined;
   if (!types.includes(type)) {
-    throw new HistoryFormatError(line, 'type', `:${type} is none of :invoke, :ok, :fail, :info`);
+    throw new HistoryFormatError(line, 'type', `:${type} is not one of :invoke, :ok, :fail, :info`);
   }
   return {
     process: isNamed ? name.slice(1) : Number(name),

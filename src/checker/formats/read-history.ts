@@ -108,7 +108,7 @@ function jsonEvent(text: string, line: number): Fields | undefined {
     throw new HistoryFormatError(line, undefined, `no JSON: ${why}`);
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new HistoryFormatError(line, undefined, 'an event is an object');
+    throw new HistoryFormatError(line, undefined, 'an event must be an object');
   }
   const event = value as Fields;
   return isRounded(event) || (mayHaveFraction(text) && hasLostDigits(event, text))

@@ -148,7 +148,7 @@ export class HistoryBuilder {
         throw new HistoryFormatError(
           line,
           'process',
-          `process ${process} ended as info and must not come back. Give the client a new process number`,
+          `process ${process} cannot invoke another operation after an info event. Give the client a new process number`,
         );
       }
       if (open !== undefined && this.#options.lostCalls !== 'crash') {
@@ -156,7 +156,7 @@ export class HistoryBuilder {
         throw new HistoryFormatError(
           line,
           'process',
-          `process ${process} is busy since line ${since}. Record a call without a response as an info event`,
+          `process ${process} has not completed the operation that it invoked on line ${since}. Record a call without a response as an info event`,
         );
       }
       const key = this.#idOfKey(event.key, line);
@@ -170,7 +170,7 @@ export class HistoryBuilder {
       throw new HistoryFormatError(
         line,
         'process',
-        `process ${process} completes what it never invoked`,
+        `process ${process} completes an operation that it never invoked`,
       );
     }
     this.#complete(open, event, rank, line);
@@ -224,7 +224,7 @@ export class HistoryBuilder {
   #validate(event: HistoryEvent, line: number): void {
     const { process, type, f, key, time } = event;
     if (!isType(type)) {
-      const why = `${show(type)} is none of invoke, ok, fail, info`;
+      const why = `${show(type)} is not one of invoke, ok, fail, info`;
       throw new HistoryFormatError(line, 'type', why);
     }
     if (typeof process !== 'string' && !Number.isSafeInteger(process)) {
@@ -277,7 +277,11 @@ export class HistoryBuilder {
     const { names, keys, values } = this.#dictionaries;
     const invoked = names.list[this.#f[index] as number];
     if (invoked !== event.f) {
-      throw new HistoryFormatError(line, 'f', `it completes ${invoked} as ${event.f}`);
+      throw new HistoryFormatError(
+        line,
+        'f',
+        `the invocation has ${invoked}, but its completion has ${event.f}`,
+      );
     }
     const { key } = event;
     if (
@@ -290,7 +294,7 @@ export class HistoryBuilder {
         was === undefined
           ? `it has the key ${key}, but its invocation on line ${this.#lineOf(index)} has none. ` +
             'Give the key there too; in an independent history, a read is invoked with [key, null]'
-          : `it completes ${was} as ${key}`;
+          : `the invocation has ${was}, but its completion has ${key}`;
       throw new HistoryFormatError(line, 'key', why);
     }
     this.#endTime[index] = event.time ?? Number.NaN;

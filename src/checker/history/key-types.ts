@@ -9,6 +9,6 @@ export class KeyTypes {
     const wasText = this.#isText.get(`${key}`);
     if (wasText === undefined) this.#isText.set(`${key}`, isText);
     if (wasText !== !isText) return undefined;
-    return `the history has both ${key} and "${key}"; write them alike if they are one key, or rename one`;
+    return `the history has both ${key} and "${key}"; use the same type for both if they are the same key, or rename one of them`;
   }
 }

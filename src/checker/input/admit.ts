@@ -51,6 +51,6 @@ export function admit(
     if (lack !== undefined) result = { ...result, verdict: 'not-exercised', summary: lack };
     if (foreign.size === 0) return result;
     const others = [...foreign].map(([f, count]) => `${count} × ${f}`).join(', ');
-    return { ...result, summary: `${result.summary}; not judged: ${others}` };
+    return { ...result, summary: `${result.summary}; not checked: ${others}` };
   });
 }

@@ -42,7 +42,7 @@ export function lackOfExercise(
     .filter(([, tally]) => isMissing(tally, roles.has(tally.role)))
     .map(
       ([kind, { fail, info }]) =>
-        `no ${kind} succeeded (${fail} failed, ${info} without an answer)`,
+        `no ${kind} succeeded (${fail} failed, ${info} without a response)`,
     );
   return missing.length === 0 ? undefined : missing.join(', ');
 }

@@ -49,7 +49,7 @@ export function fitRows(rows: Rows, vocabulary: Vocabulary, isFile: boolean = fa
       late ??= lateValues(rows, vocabulary);
       if (late.has(row)) op = { ...op, input: op.output };
       if (late.size > 0 && op.outcome === 'info') {
-        const why = `${op.f} has neither a value nor an answer; record the value in the invocation`;
+        const why = `${op.f} has neither a value nor a result; record the value in the invocation`;
         return refuse(row, 'request', why);
       }
     }

@@ -27,7 +27,7 @@ export function missingKey(history: History, none?: string): MissingKey | undefi
     history.linesOf(row)[0] ?? (history.start[row] as number) + 1;
   const why =
     `${history.op(without).f} has no key, but ${history.op(other).f} on line ${lineOf(other)} has one. ` +
-    'Keys are judged separately, so give a key to all operations or to none';
+    'Keys are checked separately, so give a key to all operations or to none';
   return {
     error: new HistoryFormatError(lineOf(without), 'key', why),
     isByKind: ![...keyless.keys()].some((f) => keyed.has(f)),

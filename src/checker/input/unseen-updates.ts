@@ -20,5 +20,5 @@ export function unseenUpdates(history: History, model: Model): string | undefine
     if (f === 'cas' && showsUpdate((input as readonly unknown[])[0])) return undefined;
     if (formOf(vocabulary, f)?.role === 'query' && showsUpdate(output)) return undefined;
   }
-  return `no ${read} saw a written value that differs from the initial state, so a loss of updates may not show`;
+  return `no ${read} saw a written value that differs from the initial state, so lost updates may go undetected`;
 }

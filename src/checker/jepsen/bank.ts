@@ -38,7 +38,7 @@ export function checkBankByFirstRead(
     });
   });
   if (total !== undefined || result.looked === 0) return result;
-  const summary = `${result.summary}; without the option total, that of the first read counts`;
+  const summary = `${result.summary}; the total option is not set, so the first read gives the expected total`;
   return { ...result, summary };
 }
 
@@ -60,7 +60,7 @@ function judgeBank(operations: readonly Operation[], options: BankRules): CheckR
       ...inClauses(operationText(operation), `: ${what}`),
     });
   }
-  const result = findings.result('bank', 'reads', 'Every read has the whole total');
+  const result = findings.result('bank', 'reads', 'Every read has the expected total');
   if (result.verdict !== 'pass' || accounts.size > 0) return result;
   return { ...result, verdict: 'not-exercised', looked: 0, summary: 'no read shows an account' };
 }

@@ -38,7 +38,7 @@ function judgeCounterAdds(operations: readonly Operation[]): CheckResult {
     if (value >= low && value <= high) continue;
     const wording = inClauses(
       `${operationText(read)} got ${value}`,
-      `, which is not within ${low} and ${high}`,
+      `, which is not between ${low} and ${high}`,
     );
     findings.add({ ...factsOf(read), kind: 'counter-out-of-bounds', ...wording });
   }

@@ -84,12 +84,12 @@ function checkFinalCounter(
   return findings.result(name, 'final reads', 'Every final read is a possible sum', details);
 }
 
-/** `the acknowledged adds make 10, and with 2 adds without an answer 9 to 11 or 14 are possible` */
+/** `the acknowledged adds sum to 10, and with the add that got no response, the sum may be 10 or 12` */
 function possibleText(certain: bigint, unanswered: number, sums: Sums): string {
-  const acknowledged = `the acknowledged adds make ${certain}`;
+  const acknowledged = `the acknowledged adds sum to ${certain}`;
   if (unanswered === 0) return acknowledged;
   const adds = unanswered === 1 ? 'the add' : `some of the ${unanswered} adds`;
-  return `${acknowledged}, and with ${adds} without an answer the sum may be ${sums.text()}`;
+  return `${acknowledged}, and with ${adds} that got no response, the sum may be ${sums.text()}`;
 }
 
 function finalReadsOf(operations: readonly Operation[]): (read: Operation) => boolean {

@@ -34,7 +34,7 @@ export function answeredFinalReads(
   const silent = new Set(finalReads.map(replicaOf)).size - answered.size;
   if (silent > 0) findings.count('replicas that answered no final read', silent);
   if (silent > 0 && answered.size === 0) {
-    findings.leaveOpen('no final read was answered, so a loss would not show');
+    findings.leaveOpen('no final read succeeded, so lost data would go undetected');
   }
   return [...answered.values()];
 }

@@ -88,7 +88,7 @@ function judgeWrites(findings: Findings, operations: readonly Operation[], keys:
     const key = shortNameOf(listOf(operation.invoke.value)[0]);
     const known = keys.size;
     if (keys.idOf(key) >= known) continue;
-    findings.leaveOpen(`key ${key} is written more than once, nothing can be said of forks`);
+    findings.leaveOpen(`key ${key} is written more than once, so long forks cannot be detected`);
   }
 }
 

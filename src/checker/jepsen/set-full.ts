@@ -76,7 +76,7 @@ export function checkSetFull(
     const notes = [result.summary];
     if (late > 0)
       notes.push(
-        `${formatCount(late)} of the elements not judged: no read began after they were known to be added`,
+        `${formatCount(late)} of the elements not checked: no read began after they were known to be added`,
       );
     if (unread.length > late)
       notes.push(
@@ -138,7 +138,7 @@ function judgeSetFull(
   if (!isJudged) findings.looked = 0;
   const slowestMs = delaysMs.sort((a, b) => b - a).slice(0, 10);
   const details: SetFullDetails = { ...counts, slowestMs };
-  return findings.result('set-full', 'elements', 'Every known element stays', details);
+  return findings.result('set-full', 'elements', 'No element was lost', details);
 }
 
 function collect(

@@ -140,7 +140,7 @@ function judgeMissing(
     return;
   }
   if (unanswered.drain > 0) {
-    findings.leaveOpen(`a drain without an answer may have taken ${formatCount(missing)} values`);
+    findings.leaveOpen(`a drain without a response may have taken ${formatCount(missing)} values`);
     return;
   }
   if (isUndrained) {
@@ -157,7 +157,7 @@ function judgeMissing(
   const but =
     unanswered.dequeue === 0
       ? ''
-      : `, and dequeues without an answer explain only ${unanswered.dequeue}`;
+      : `, and dequeues without a response explain only ${unanswered.dequeue}`;
   for (const flow of flows) {
     const { put, acknowledged, out } = flow;
     if (put === undefined || missingOf(flow) === 0) continue;

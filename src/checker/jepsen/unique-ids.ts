@@ -39,5 +39,5 @@ function judgeUniqueIds(operations: readonly Operation[], f = 'generate'): Check
       ),
     });
   }
-  return findings.result('unique-ids', 'ids', 'Every id was given once');
+  return findings.result('unique-ids', 'ids', 'No id was returned twice');
 }

@@ -51,7 +51,7 @@ export function checkModel(
         return { ...base, verdict: 'unknown', summary: unknownSummary(result.partitions) };
       default: {
         if (looked === 0) {
-          const summary = 'there were no operations to look at';
+          const summary = 'there were no operations to check';
           return { ...base, verdict: 'not-exercised', summary };
         }
         const keys = result.partitions.length;
@@ -86,7 +86,7 @@ function anomalyOf(part: PartitionResult, model: Model, word: NodeWord): Anomaly
     .map((call) => `${describeOp(model, call)} (${clientOf(call.operation.invoke)})`);
   const [why] = reasons;
   const misfit =
-    `${describeOp(model, blocked)} of ${clientOf(entry)}${on(key)}, answered ` +
+    `${describeOp(model, blocked)} of ${clientOf(entry)}${on(key)}, completed ` +
     `${whenAndWhere(entry, word)}, fits no order of the operations`;
   // The operations before the blocked one say most.
   const others = together.length - MAX_NAMED;

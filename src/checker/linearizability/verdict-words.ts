@@ -51,7 +51,7 @@ export const isProjected = ({ witness }: Violation): boolean =>
 
 export function coreTitle(violation: Violation, { core, isExcerpt }: CoreExplanation): string {
   if (isExcerpt)
-    return 'The budget ended before a small set of contradicting operations was found. These are the last operations up to the wrong response';
+    return 'The search reached its limit before a small set of contradicting operations was found. These are the last operations up to the wrong response';
   const others = isProjected(violation)
     ? 'with unrelated values left out'
     : 'whether or not the other operations took effect';

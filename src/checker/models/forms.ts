@@ -61,7 +61,7 @@ export const formOf = ({ forms, otherwise }: Vocabulary, f: string): Form | unde
   Object.hasOwn(forms, f) ? forms[f] : otherwise;
 
 export const unknownOperation = ({ name, forms }: Vocabulary, f: string): string =>
-  `the model ${name} has no ${f}; it has ${Object.keys(forms).join(', ')}`;
+  `the ${name} model has no operation ${f}; it has ${Object.keys(forms).join(', ')}`;
 
 const MOST_SHOWN = 120;
 
@@ -77,7 +77,7 @@ function shown(value: unknown): string {
 export function wrongKind(
   name: string,
   f: string,
-  verb: 'takes' | 'answers',
+  verb: 'takes' | 'returns',
   kind: Kind | undefined,
   value: unknown,
 ): string | undefined {
@@ -92,12 +92,12 @@ export function wrongAnswer(
   { f, input, output }: Op,
   isFile: boolean,
 ): string | undefined {
-  const wrong = wrongKind(name, f, 'answers', answered, output);
+  const wrong = wrongKind(name, f, 'returns', answered, output);
   if (wrong !== undefined) return wrong;
   let broken: Relation | undefined;
   if (agrees?.holds(input, output) === false) broken = agrees;
   else if (isFile && agreesInFiles?.holds(input, output) === false) broken = agreesInFiles;
   if (broken === undefined) return undefined;
   const request = isNothing(input) ? f : `${f} ${shown(input)}`;
-  return `${request} of a ${name} answers ${shown(output)}, but ${broken.words}`;
+  return `${request} of a ${name} returns ${shown(output)}, but ${broken.words}`;
 }

@@ -95,7 +95,7 @@ export function modelByName(name: string, options: Options = {}): Model {
   const unknown = Object.keys(options).find((option) => !known.includes(option));
   if (unknown !== undefined) {
     const all = known.length === 0 ? 'it has none' : `it has ${known.join(', ')}`;
-    throw new ModelOptionError(`the model ${name} has no option ${unknown}; ${all}`);
+    throw new ModelOptionError(`the ${name} model has no option ${unknown}; ${all}`);
   }
   return factory(options);
 }

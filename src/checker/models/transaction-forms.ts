@@ -127,7 +127,7 @@ function isSameLogStep(asked: Step, done: Step): boolean {
 const logForm = (words: string, isPlain: (output: unknown) => boolean): Form => ({
   role: 'query',
   agrees: {
-    words: `it must answer ${words}the request's list as ["send", key, [offset, value]] and ["poll", records]`,
+    words: `it must return ${words}the request's list as ["send", key, [offset, value]] and ["poll", records]`,
     holds: (input, output) =>
       isSteps(input, isLogStep) && input.length > 0
         ? isSteps(output, isLogStep) && repeats(input, output, isSameLogStep)

@@ -39,7 +39,7 @@ const natural: Kind = {
   words: 'a natural number',
   has: (value) => isWhole(value) && value >= 0,
 };
-const text: Kind = { words: 'a text', has: (value) => typeof value === 'string' };
+const text: Kind = { words: 'a string', has: (value) => typeof value === 'string' };
 /** Clojure and Go write an empty list as null. */
 const list: Kind = { words: 'a list', has: (value) => value === null || Array.isArray(value) };
 const given: Kind = { words: 'a value', has: (value) => value !== undefined };
@@ -72,7 +72,7 @@ const happened: Relation = {
   holds: (input, output) => input === output || !isRefusal(output) || isSameValue(input, output),
 };
 const confirmed: Relation = {
-  words: `it must answer its request, true or nothing; ${AS_FAILURE}`,
+  words: `it must return the value of its request, true or nothing; ${AS_FAILURE}`,
   holds: confirms,
 };
 const notIndependent: Relation = {
@@ -119,7 +119,7 @@ const lockStep: Form = {
 };
 
 const membership: Relation = {
-  words: 'it must answer true, false or [element, true or false]',
+  words: 'it must return true, false or [element, true or false]',
   holds: (input, output) =>
     truth.has(output) || (isPair(output) && truth.has(output[1]) && isSameValue(output[0], input)),
 };
@@ -236,6 +236,6 @@ export function misfitOf(
   if (form === undefined) return { field: 'f', why: unknownOperation(vocabulary, f) };
   let why: string | undefined;
   if (type === 'invoke') why = wrongKind(model, f, 'takes', form.asked, value);
-  if (type === 'ok') why = wrongKind(model, f, 'answers', form.answered, value);
+  if (type === 'ok') why = wrongKind(model, f, 'returns', form.answered, value);
   return why === undefined ? undefined : { field: 'value', why };
 }

@@ -229,7 +229,7 @@ function lostUpdates(recovered: Recovered): readonly TransactionAnomaly[] {
       const micros = recovered.microsOf(row).filter((micro) => isSameKey(micro[1], name));
       return micros.map(showMicro).join(', ');
     });
-    const end = `all saw the same ${showKey(name)}, though all but the first had to see another one's write`;
+    const end = `all saw the same ${showKey(name)}, although each but the first should have seen the write of an earlier transaction`;
     const writer = recovered.writerOf(seen);
     if (writer === BEGINNING || rows.includes(recovered.rowOf(writer))) {
       return anomaly('lost-update', rows, members, [end]);

@@ -18,13 +18,13 @@ const forbidden = {
     G0: 'writes of transactions are interleaved',
   },
   'read-committed': {
-    G1a: 'a transaction read what a failed one had written',
-    G1b: 'a transaction read an intermediate state of another one',
+    G1a: 'a transaction read a value that a failed transaction had written',
+    G1b: 'a transaction read an intermediate state of another transaction',
     G1c: 'transactions depend on what the others wrote, in a cycle',
   },
   'read-atomic': {
-    'non-repeatable-read': 'a transaction read a key twice, with different answers',
-    'fractured-read': 'a transaction saw only a part of what another one wrote',
+    'non-repeatable-read': 'a transaction read a key twice and got different values',
+    'fractured-read': 'a transaction saw only some of the writes of another transaction',
   },
   'snapshot-isolation': {
     'lost-update': 'transactions read the same state of a key, and all changed it',

@@ -132,7 +132,7 @@ class Lists {
     if (known !== undefined && (this.#isDirty || (mayExist && version.at(known) !== NONE))) {
       this.#recovered.unclear ??=
         `${this.#text(element)} is appended to ${this.#name(list)} twice ` +
-        `(operations ${row.at(known)} and ${row.at(element)}), so that a read does not say what it saw`;
+        `(operations ${row.at(known)} and ${row.at(element)}), so a read does not show which append it saw`;
     }
     if (known === undefined || mayExist) list.byValue.set(value.at(element), element);
   }
@@ -215,7 +215,7 @@ class Lists {
       if (this.#elements.value.at(element) === value) continue;
       const why =
         `reads ${this.#name(list)} = [${values.map(canonicalText).join(', ')}], and another one reads ` +
-        `${this.#show(list, at + 1)}: neither is the beginning of the other`;
+        `${this.#show(list, at + 1)}: neither is a prefix of the other`;
       const rows = [row, this.#elements.readBy.at(element)];
       this.#recovered.badReads.push({ name: 'incompatible-order', rows, why });
       return false;
@@ -255,7 +255,7 @@ class Lists {
     if (due === NONE ? elements.index.at(element) === 0 : due === element) return;
     const other = before === NONE ? NONE : elements.row.at(before);
     const rows = other === NONE || other === writer ? [row, writer] : [row, writer, other];
-    const why = ', where the appends of one transaction are torn apart or out of order';
+    const why = ', where the appends of one transaction are not adjacent or are out of order';
     this.#report('G0', rows, list, length, why);
   }
 

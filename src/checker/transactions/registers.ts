@@ -125,8 +125,8 @@ class Registers {
         : (['unwritten-read', row] as const));
     const what = {
       G1a: 'which only a transaction that failed had written',
-      G1b: 'which the transaction that wrote it wrote over',
-      internal: 'before it writes that itself',
+      G1b: 'which its writer overwrote later in the same transaction',
+      internal: 'before it writes that value itself',
     }[name as string];
     const why = `reads ${this.#show(key, value)}, ${what ?? 'which was never written'}`;
     const rows = writer === row ? [row] : [row, writer];

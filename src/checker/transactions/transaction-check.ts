@@ -67,7 +67,11 @@ export function transactionCheck({
       loss === undefined
         ? ''
         : `, but ${loss.lost} of ${loss.acknowledged} acknowledged appends look lost; strict-serializable forbids that`;
-    return { ...base, verdict: 'pass', summary: `An order explains them as ${level}${but}` };
+    return {
+      ...base,
+      verdict: 'pass',
+      summary: `The transactions have an order that satisfies ${level}${but}`,
+    };
   };
   return (operations) => produced(() => judge(operations));
 }
@@ -106,8 +110,8 @@ function membersText(members: readonly Operation[], steps: readonly string[]): s
     const { completion } = member;
     const end =
       completion === undefined || completion.type === 'info'
-        ? 'without an answer'
-        : `answered ${whenAndWhere(completion, 'node')}`;
+        ? 'without a response'
+        : `completed ${whenAndWhere(completion, 'node')}`;
     return `${name} (${shortened(shown, MEMBER_LENGTH_MAX)}) ${end}`;
   });
   if (members.length > said.length) said.push(`and ${members.length - said.length} more`);

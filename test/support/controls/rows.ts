@@ -60,7 +60,7 @@ function sentenceFor(system, { f, how, when }) {
       : /^Unavailable/;
   }
   if (system !== 'set') return /^Not linearizable/;
-  if (how === 'returns nothing') return /^Undecided: .*answers a list, not nothing/;
+  if (how === 'returns nothing') return /^Undecided: .*returns a list, not nothing/;
   return how === 'repeats its effect' ? /^Duplicate/ : /^Acknowledged write lost/;
 }
 

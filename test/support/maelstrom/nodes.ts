@@ -159,14 +159,14 @@ export const pairs: readonly Pair[] = [
     right: counting(Math.max),
     wrong: counting((mine, theirs) => mine + theirs),
     sentence:
-      /^Wrong answer: read by the final reader of n\d .* got \d+ from n\d\W+the acknowledged adds make \d+/,
+      /^Wrong answer: read by the final reader of n\d .* got \d+ from n\d\W+the acknowledged adds sum to \d+/,
   },
   {
     workload: 'pn-counter',
     right: counting((_, theirs) => theirs),
     wrong: counting(Math.max),
     sentence:
-      /^Wrong answer: read by the final reader of n\d .* got -?\d+ from n\d\W+the acknowledged adds make/,
+      /^Wrong answer: read by the final reader of n\d .* got -?\d+ from n\d\W+the acknowledged adds sum to/,
   },
   {
     workload: 'lin-kv',

@@ -45,13 +45,13 @@ const readList = (list: unknown) => ok('txn', [['r', 'x', null]], [['r', 'x', li
 test.each([
   ['set', [ok('add', 1), ok('contains', 1, false)], /^non-linearizable/],
   ['set', [ok('add', [1, 2]), ok('contains', [1, 2], true)], /^linearizable/],
-  ['set', [ok('contains', 1, [2, false])], /line 2, value: .* must answer true, false or/],
+  ['set', [ok('contains', 1, [2, false])], /line 2, value: .* must return true, false or/],
   ['grow-only-set', [ok('add', 1), ok('add', 2), read([1, 1])], /^non-linearizable/],
   ['cas-register', [ok('cas', [null, 1], false)], /line 2, .* must end as fail/],
   ['cas-register', [ok('cas', [null, false]), read(false)], /^linearizable/],
   ['mutex', [ok('acquire', null, { acquired: false })], /must end as fail/],
   ['register', [ok('write', Uint8Array.of(1)), read(Buffer.of(1))], /^linearizable/],
-  ['queue', [ok('offer', 1)], /line 1, f: the model queue has no offer/],
+  ['queue', [ok('offer', 1)], /line 1, f: the queue model has no operation offer/],
   ['register', [ok('write', null, 5), read(null)], /^non-linearizable/],
   ['register', [ok('write', 7, 'OK'), ok('write', null, 1), read(null)], /^linearizable/],
   ['register', [ok('read', [0, null], [0, 1])], /option independent/],
@@ -103,11 +103,11 @@ test('answers of other forms get no verdict, and foreign operations are named', 
     checkKafka(paired(ok('poll', null, { k: 5 }))),
     checkUniqueIds(paired(ok('generate', null))),
   ]) {
-    expect(`${verdict} ${summary}`).toMatch(/^unknown history entry 1: .* answers/);
+    expect(`${verdict} ${summary}`).toMatch(/^unknown history entry 1: .* returns/);
   }
   expect(() => lists(paired(ok('txn', [['r', 'x', null]], null)))).toThrow('must repeat');
   expect(checkSetFull(paired(ok('add', 1), read([1]), ok('scan', []))).summary).toContain(
-    'not judged: 1 × scan',
+    'not checked: 1 × scan',
   );
 });
 

@@ -44,25 +44,25 @@ describe('pairOperations', () => {
   });
 
   test.each([
-    ['a busy process', [entry(0, 1, 'invoke'), entry(1, 1, 'invoke')], 1, 'busy since entry 0'],
+    ['a busy process', [entry(0, 1, 'invoke'), entry(1, 1, 'invoke')], 1, 'invoked in entry 0'],
     ['a completion without invocation', [entry(4, 1, 'ok')], 4, 'never invoked'],
     [
       'a process that comes back after info',
       [entry(0, 1, 'invoke'), entry(1, 1, 'info'), entry(2, 1, 'invoke')],
       2,
-      'must not come back',
+      'after an info event',
     ],
     [
       'a completion of something else',
       [entry(0, 1, 'invoke'), entry(1, 1, 'ok', { f: 'read' })],
       1,
-      'completes write r0 as read',
+      'has write r0, but its completion has read',
     ],
     [
       'a completion of another key',
       [entry(0, 1, 'invoke'), entry(1, 1, 'ok', { key: 'r1' })],
       1,
-      'completes write r0 as write r1',
+      'has write r0, but its completion has write r1',
     ],
     ['an index twice', [entry(3, 1, 'invoke'), entry(3, 2, 'invoke')], 3, 'does not come after'],
     [

@@ -4,7 +4,7 @@
  * Maelstrom: workload kafka.
  *
  * At the end a consumer has to read every log from its beginning. Otherwise the verdict is `unknown` if a record is
- * missing that a poll without an answer may have returned.
+ * missing that a poll without a response may have returned.
  */
 
 import { counted, formatCount } from '../../../base/counted.ts';
@@ -118,7 +118,7 @@ function judge(
   if (first !== undefined) {
     const others =
       perhapsLost.length === 1 ? '' : ` (and ${counted(perhapsLost.length - 1, 'more record')})`;
-    const why = `a poll without an answer may have returned it${others}`;
+    const why = `a poll without a response may have returned it${others}`;
     findings.leaveOpen(`${first.anomaly.message}; ${why}`);
   }
   findings.looked = polled;

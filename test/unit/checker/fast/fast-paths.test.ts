@@ -226,7 +226,7 @@ const cases: readonly (readonly [string, string, string, string | undefined])[] 
     'the same word twice, distinguished by a put',
     '1> append "x"; 0> get; 0< ""; 0> append "y"; 0<; 1<; 0> get; 0< "xy"; 0> get; 1> put "p"; ' +
       '0< "xy"; 1<; 0> get; 1> append "x"; 0< "xp"',
-    'neither can be a beginning of the other',
+    'neither can be a prefix of the other',
   ],
   [
     'kv',

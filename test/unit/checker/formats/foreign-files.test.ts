@@ -69,8 +69,8 @@ test.each([
   [call('read', 'nil', '#object[B 0x1 "b"]'), 'line 2: a Java object'],
   [call('read', 'nil', '[1 2 ...]'), 'line 2: Clojure shortened'],
   [call('read', 'nil', '{1 1 "1" 2}'), 'two keys of the same text'],
-  [call('write', '1', '2'), 'line 2, value: write 1 of a register answers 2'],
-  ['{:type :invoke :f :read} {:type :ok :f :read :result 5}', '"result" is not judged'],
+  [call('write', '1', '2'), 'line 2, value: write 1 of a register returns 2'],
+  ['{:type :invoke :f :read} {:type :ok :f :read :result 5}', '"result" is not checked'],
   [`{:type :invoke :f :read}${call('read', 'nil', '1')}`, 'may complete 2 open operations'],
   [`[${call('read', 'nil', '1')}`, '] is missing'],
 ])('%j is refused', (text, why) => {

@@ -175,15 +175,15 @@ INFO  jepsen.util - :nemesis	:info	:start	"cut off"`;
   test.each([
     ['[{"process":1,"type":"invoke","f":"read"}', 'line 1: the array of events does not end'],
     ['[\n{"process":1,\n"type":"invoke"', 'line 2: the event does not end'],
-    ['[{"process":1,"type":"invoke","f":"read"},\n7]', 'line 2: an event is an object, not 7'],
+    ['[{"process":1,"type":"invoke","f":"read"},\n7]', 'line 2: an event must be an object, not 7'],
     ['[{"process":1,"type":"invoke","f":"read"}]\n{}', 'line 2: an event follows the end'],
     ['[\n\n{"process":1,"type":"invoke","f":read}]', 'line 3: no JSON'],
     ['{"process":1,"type":"invoke","f":"read"}\n{"process":1,', 'line 2: no JSON'],
-    ['{"process":1,"type":"invoke","f":"read"}\n[1]', 'line 2: an event is an object'],
-    ['{"process":1,"type":"invoked","f":"read"}', 'line 1, type: "invoked" is none of'],
+    ['{"process":1,"type":"invoke","f":"read"}\n[1]', 'line 2: an event must be an object'],
+    ['{"process":1,"type":"invoked","f":"read"}', 'line 1, type: "invoked" is not one of'],
     ['\n\n{:process 0 :type :invoke :f :read', 'line 3: } is missing'],
-    ['{:process 0 :type :invoke :f :read} 7', 'line 1: an event is a map'],
-    ['INFO  jepsen.util - 0	:began	:read	nil', 'line 1, type: :began is none of'],
+    ['{:process 0 :type :invoke :f :read} 7', 'line 1: an event must be a map'],
+    ['INFO  jepsen.util - 0	:began	:read	nil', 'line 1, type: :began is not one of'],
     ['INFO  jepsen.util - 0	:ok	:read	[1', 'line 1, value: ] is missing'],
   ])('%j is refused: %s', (text, message) => {
     expect(() => readHistory(text)).toThrow(message);
@@ -243,7 +243,7 @@ describe('readEdn', () => {
     expect(failOf('[1\n2\n')).toMatchObject({ line: 3, why: '] is missing' });
     expect(failOf('1\n)')).toMatchObject({ line: 2, why: ') closes nothing' });
     expect(failOf('{:a}')).toMatchObject({ line: 1, why: 'a map has a key without a value' });
-    expect(failOf('"open')).toMatchObject({ line: 1, why: 'a text does not end' });
+    expect(failOf('"open')).toMatchObject({ line: 1, why: 'a string has no closing quote' });
     expect(failOf('12x')).toMatchObject({ line: 1, why: '12x is not a number' });
   });
 });

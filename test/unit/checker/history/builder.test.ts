@@ -60,7 +60,7 @@ describe('HistoryBuilder', () => {
   });
 
   test.each<readonly [string, HistoryEvent, string | undefined, string]>([
-    ['type', { process: 0, type: 'done' as 'ok', f: 'read' }, 'type', 'none of invoke'],
+    ['type', { process: 0, type: 'done' as 'ok', f: 'read' }, 'type', 'not one of invoke'],
     ['process', { process: 0.5, type: 'ok', f: 'read' }, 'process', 'neither a whole number'],
     ['f', { process: 0, type: 'ok', f: 7 as unknown as string }, 'f', 'not the name'],
     ['key', { process: 5, type: 'invoke', f: 'read', key: {} as string }, 'key', 'not a name'],
@@ -71,14 +71,19 @@ describe('HistoryBuilder', () => {
       'not a number',
     ],
     ['nothing invoked', { process: 9, type: 'ok', f: 'read' }, 'process', 'never invoked'],
-    ['busy', { process: 'client-7', type: 'invoke', f: 'read' }, 'process', 'busy since line 8'],
-    ['ended', { process: 0, type: 'invoke', f: 'read' }, 'process', 'must not come back'],
-    ['other f', { process: 'client-7', type: 'ok', f: 'write' }, 'f', 'completes read as write'],
+    ['busy', { process: 'client-7', type: 'invoke', f: 'read' }, 'process', 'invoked on line 8'],
+    ['ended', { process: 0, type: 'invoke', f: 'read' }, 'process', 'after an info event'],
+    [
+      'other f',
+      { process: 'client-7', type: 'ok', f: 'write' },
+      'f',
+      'has read, but its completion has write',
+    ],
     [
       'other key',
       { process: 'client-7', type: 'ok', f: 'read', key: 'z' },
       'key',
-      'completes x as z',
+      'has x, but its completion has z',
     ],
   ])('a wrong %s is reported with line, field and reason', (_, event, field, why) => {
     const builder = new HistoryBuilder();
@@ -102,7 +107,7 @@ describe('HistoryBuilder', () => {
       { process: 0, type: 'invoke', f: 'read' },
       { process: 0, type: 'ok', f: 'read', value: 1 },
     ];
-    expect(() => historyOf(twice)).toThrow('busy');
+    expect(() => historyOf(twice)).toThrow('has not completed');
     const builder = new HistoryBuilder({ lostCalls: 'crash' });
     for (const event of twice) builder.push(event);
     const history = builder.build();

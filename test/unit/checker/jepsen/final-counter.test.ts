@@ -46,8 +46,8 @@ describe('final reads', () => {
   test('the message names the read and the possible sums', () => {
     const { summary, anomalies } = checkPnCounter(withFinalRead(12));
     expect(summary).toBe(
-      'read by process 1 at 0.013 s got 12; the acknowledged adds make 10, and with some of the 3 ' +
-        'adds without an answer the sum may be some from 5 to 16 (1 × impossible-sum)',
+      'read by process 1 at 0.013 s got 12; the acknowledged adds sum to 10, and with some of the 3 ' +
+        'adds that got no response, the sum may be some from 5 to 16 (1 × impossible-sum)',
     );
     expect(anomalies[0]?.entries).toEqual([12, 13]);
   });

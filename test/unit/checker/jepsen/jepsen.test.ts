@@ -166,7 +166,7 @@ describe('counter', () => {
   test('what is under way may count', () => {
     const verdicts = [1, 2, 5, 7, 8].map((value) => concurrent(value).verdict);
     expect(verdicts).toEqual(['violation', 'pass', 'pass', 'pass', 'violation']);
-    expect(concurrent(8).anomalies[0]?.message).toContain('not within 2 and 7');
+    expect(concurrent(8).anomalies[0]?.message).toContain('not between 2 and 7');
   });
 });
 
@@ -292,7 +292,7 @@ describe('composition', () => {
     })(0);
     expect(composed.verdict).toBe('unknown');
     expect(composed.results.map(({ verdict }) => verdict)).toEqual(['unknown', 'not-exercised']);
-    expect(composed.results[0]?.summary).toBe('the checker broke: RangeError: too deep');
+    expect(composed.results[0]?.summary).toBe('the checker crashed: RangeError: too deep');
   });
 
   test.each([[true], [undefined], [{ verdict: 'violation' }]])(
@@ -300,7 +300,9 @@ describe('composition', () => {
     (returned) => {
       const composed = compose({ own: () => returned as never })(0);
       expect(composed.verdict).toBe('unknown');
-      expect(composed.results[0]?.summary).toMatch(/^the checker broke: TypeError: it must return/);
+      expect(composed.results[0]?.summary).toMatch(
+        /^the checker crashed: TypeError: it must return/,
+      );
     },
   );
 });

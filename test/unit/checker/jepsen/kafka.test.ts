@@ -253,12 +253,12 @@ describe('consumers', () => {
 });
 
 describe('records that no poll returned', () => {
-  test('a poll without an answer may have returned them, unless a consumer passed them', () => {
+  test('a poll without a response may have returned them, unless a consumer passed them', () => {
     const unanswered: Step = [3, 'poll', undefined, undefined, 'info'];
     const head = checkKafka(operations(a, b, unanswered, polled(1, [1, 'b'])));
     expect(head.verdict).toBe('unknown');
     expect(head.summary).toContain(
-      'returned offset 1; a poll without an answer may have returned it',
+      'returned offset 1; a poll without a response may have returned it',
     );
     expect(kinds(checkKafka(operations(a, b, polled(1, [1, 'b']))))).toEqual(['lost-write']);
     const middle = operations(a, b, c, unanswered, polled(1, [0, 'a']), polled(1, [2, 'c']));

@@ -111,7 +111,7 @@ describe('models', () => {
       'option failedCas must be observed or no-effect',
     );
     expect(() => modelByName('register', { int: 5 })).toThrow(
-      'the model register has no option int; it has init, nilReads',
+      'the register model has no option int; it has init, nilReads',
     );
     expect(() => modelByName('lock', { permits: 2 })).toThrow('no option permits; it has init');
     expect(() => modelByName('queue', { init: [] })).toThrow('no option init; it has none');

@@ -80,7 +80,7 @@ test('a skipped append is lost, and a stale read has its key, value, node and ti
   });
   const stale = strict(reading([1, 2]));
   expect(stale.loss).toBeUndefined();
-  expect(stale.summary).toMatch(/read "?x"? = \[1, ?2\]\) answered by node 1 at 7.000 s/);
+  expect(stale.summary).toMatch(/read "?x"? = \[1, ?2\]\) completed by node 1 at 7.000 s/);
 });
 
 /** The adds last from 0 to 1 s, from 2 to 3 s, and so on. */

@@ -23,6 +23,6 @@ test('a model of the workload may have the name of one of ours, and other operat
   const own = defineModel({ name: 'counter', init: 0, step: (n) => n + 1, describe: ({ f }) => f });
   expect(mistakesIn(history('visit', undefined, 1), own)).toEqual([]);
   expect(mistakesIn(history('visit', undefined, 1), counterModel())).toEqual([
-    'the workload does not fit its check: the model counter has no visit; it has read, add, increment',
+    'the workload does not fit its check: the counter model has no operation visit; it has read, add, increment',
   ]);
 });

@@ -44,8 +44,8 @@ test('a counter passes, or the read that is wrong is named', async () => {
   const failed = await check(counter(3), '--model', 'pn-counter');
   expect(failed.exitCode).toBe(1);
   expect(failed.text).toBe(
-    'violation: read by process 0 at 0.006 s got 3; the acknowledged adds make 2, and with the add ' +
-      'without an answer the sum may be -1 or 2 (1 × impossible-sum)\n  events 5, 6 of the clients\n',
+    'violation: read by process 0 at 0.006 s got 3; the acknowledged adds sum to 2, and with the add ' +
+      'that got no response, the sum may be -1 or 2 (1 × impossible-sum)\n  events 5, 6 of the clients\n',
   );
 });
 
@@ -58,7 +58,7 @@ test('processes keep their names, and --json is one line', async () => {
   const { text } = await check(lines, '--model', 'g-counter', '--json', '--quiet');
   expect(JSON.parse(text)).toMatchObject({
     verdict: 'violation',
-    anomalies: [{ message: 'read by process ann got 1; the acknowledged adds make 0' }],
+    anomalies: [{ message: 'read by process ann got 1; the acknowledged adds sum to 0' }],
   });
 });
 

@@ -160,21 +160,21 @@ describe('check', () => {
 
   test.each<readonly [string, readonly (object | string)[], string]>([
     ['no JSON', ['{"process": 0,'], 'line 1: no JSON'],
-    ['no event', ['{"a": 1}'], 'line 1, type: nothing is none of invoke, ok, fail, info'],
+    ['no event', ['{"a": 1}'], 'line 1, type: nothing is not one of invoke, ok, fail, info'],
     [
       'a process that was never asked',
       [invoke(0, 'read'), ok(1, 'read')],
-      'line 2, process: process 1 completes what it never invoked',
+      'line 2, process: process 1 completes an operation that it never invoked',
     ],
     [
       'a busy process',
       ['', invoke(0, 'read'), invoke(0, 'read')],
-      'line 3, process: process 0 is busy since line 2',
+      'line 3, process: process 0 has not completed the operation that it invoked on line 2',
     ],
     [
       'an operation that the model does not have',
       [invoke(0, 'write', 1), invoke(1, 'raed')],
-      'line 2, f: the model cas-register has no raed; it has read, write, cas',
+      'line 2, f: the cas-register model has no operation raed; it has read, write, cas',
     ],
     [
       'a value that the operation does not take',
@@ -182,7 +182,11 @@ describe('check', () => {
       'line 1, value: cas of a cas-register takes [from, to], not 1',
     ],
     ['EDN that does not end', ['{:process 0, :type :invoke'], 'line 1: } is missing'],
-    ['a line of a log', ['INFO  jepsen.util - 0 :asked :read nil'], 'line 1, type: :asked is none'],
+    [
+      'a line of a log',
+      ['INFO  jepsen.util - 0 :asked :read nil'],
+      'line 1, type: :asked is not one of',
+    ],
   ])('names line, field and reason: %s', async (name, lines, why) => {
     const path = file(`${name}.history`, ...lines);
     const { exitCode, error } = await run(path, '--model', 'cas-register');

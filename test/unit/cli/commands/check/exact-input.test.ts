@@ -112,7 +112,7 @@ test.each(['final', 'final?', 'isFinal', 'node'])('%s of a wrong type is refused
 
 test('a pass says what was not judged', () => {
   expect(judge('set-full', done('add', 1), done('read', [1]), done('add', 2))).toContain(
-    '1 of the elements not judged',
+    '1 of the elements not checked',
   );
   const unanswered = done('add', 2).slice(0, 1);
   expect(judge('set-full', done('add', 1), done('read', [1]), unanswered)).toMatch(
