@@ -25,7 +25,7 @@ test('the plan passes without a bug', () => {
 test.each([
   [
     'true-reasons',
-    /because the client was silent for \d+ ms, but that was not so/,
+    /because the client was silent for \d+ ms, but that reason was false/,
     inCore('clients/client-port', SILENCE, 'if (now % 3 !== 0) continue;'),
   ],
   [

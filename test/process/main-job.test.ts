@@ -133,7 +133,7 @@ test('a majority that does not serve during a cut breaks the rule of progress', 
   const job = await runMainJob(`${ROUNDED_UP} --nemesis partition`);
   expect(JSON.stringify(job.result.job.modelRuns)).toContain('not during the cut');
   const [{ sentence, detail }] = job.result.failures;
-  expect(`${sentence} ${detail}`).toContain('although a quorum without a fault ran');
+  expect(`${sentence} ${detail}`).toContain('although a quorum of healthy servers was running');
 });
 
 test('no run that passed answers for a job whose violation is in a pattern', async () => {

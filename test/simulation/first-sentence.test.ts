@@ -34,7 +34,7 @@ test.each([
   ],
   [
     'read-overtakes-own-write',
-    /^Order broken: server \d answered client \d wrongly at .*(a reply with xid \d+, which was not due|xid \d+ was answered before)/,
+    /^Order broken: server \d answered client \d wrongly at .*(a reply with xid \d+, which was not due|xid \d+ got its response before)/,
   ],
 ])('%s', async (bug, sentence) => {
   const file = await programFile('engine', 'src/main-job/testbeds/engine.ts', [bug]);

@@ -16,7 +16,7 @@ test.each([0, 1])('plan %i commits during snapshots, and stalls one of them', (i
   const { result, recording } = runSimulated(plan, engine.workloads.get('tree'), settings);
   expect(result.verdict, result.sentence).toBe('pass');
   const joined = result.checks.find(({ checker }) => checker === 'joined-learners');
-  expect(joined.summary).toMatch(/^None was turned away while no fault was open/);
+  expect(joined.summary).toMatch(/^No server lost its leader unless a fault was active/);
   const events = [...recording.events.values()].flat();
   const timesOf = (name, own = recording.events.get(1)) =>
     own.filter(({ act }) => act === name).map(({ time }) => time);

@@ -97,7 +97,7 @@ function judgeKey(
       const publisher = acknowledged.get(missed)?.completion;
       const by = publisher === undefined ? '' : ` by ${clientOf(publisher)}`;
       const kind = isConfirmation ? 'change-not-reported' : 'stale-view';
-      const when = isConfirmation ? 'still held when it was answered from' : 'read at';
+      const when = isConfirmation ? 'still held when the client got a response at zxid' : 'read at';
       const after = `after the change ${formatHex(missed)}${by}`;
       const what = `${describeView(view, key)} was ${when} ${formatHex(zxid)}, ${after}`;
       add(findings, kind, view, what, publisher === undefined ? [] : [publisher.index]);

@@ -33,7 +33,7 @@ export function discoveryCheckers(promises: RegistryPromises): readonly Checker<
   return [
     {
       name: 'nodes-answer',
-      promise: 'every living node answers, also one that is alone',
+      promise: 'every live node responds, even if it is cut off from the others',
       check: (evidence) =>
         withOperations(evidence, (operations) => [
           checkNodesAnswer(operations, faultSpans(evidence), limits(evidence.plan.cluster)),

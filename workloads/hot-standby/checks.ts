@@ -12,7 +12,7 @@
  *
  *  - `fencing-skipped`: a controller made its NameNode active and did not fence the one that was active before, though that
  *    one had not quit in good order.
- *  - `active-not-fenced`: a NameNode answered a read as the active one after another one had become active. If the request
+ *  - `active-not-fenced`: a NameNode served a read as the active one after another one had become active. If the request
  *    to stand by did not reach it, that is excused and counted: it may answer reads until its next edit, as Hadoop's
  *    documentation admits.
  */
@@ -105,7 +105,7 @@ function successorOf(act: Act, stands: readonly Act[]): Act | undefined {
 const standsOf = (acts: readonly Act[]): readonly Act[] => acts.filter(({ f }) => f === 'stand');
 
 const describeWriter = ({ name, epoch, entry }: Act): string =>
-  `${name} (epoch ${epoch}, answered at ${formatTime(entry.time)})`;
+  `${name} (epoch ${epoch}, completed at ${formatTime(entry.time)})`;
 
 export function checkEditLog(operations: readonly Operation[]): CheckResult {
   const findings = new Findings();
@@ -233,7 +233,7 @@ function judgeRecovered(
   if (brokenAt === undefined) return;
   findings.add({
     kind: 'log-gap',
-    message: `the recovered log is not one row of edits: it breaks at transaction id ${brokenAt}`,
+    message: `the recovered log is not a contiguous sequence of edits: it breaks at transaction id ${brokenAt}`,
     entries: [final.index],
     time: final.time,
   });
@@ -260,7 +260,7 @@ export function checkFencing(operations: readonly Operation[]): CheckResult {
     findings.add({
       kind: 'active-not-fenced',
       ...inClauses(
-        `${read.name} (epoch ${read.epoch}) answered a read as the active name node at ${formatTime(read.entry.time)}`,
+        `${read.name} (epoch ${read.epoch}) served a read as the active name node at ${formatTime(read.entry.time)}`,
         `, but ${successor.name} had become active in epoch ${successor.epoch} at ${formatTime(successor.entry.time)}`,
         `: no controller had fenced ${read.name}`,
       ),
@@ -268,7 +268,11 @@ export function checkFencing(operations: readonly Operation[]): CheckResult {
       time: read.entry.time,
     });
   }
-  return findings.result('fencing', 'reads', 'No name node stayed active without an excuse');
+  return findings.result(
+    'fencing',
+    'reads',
+    'No name node stayed active after it was replaced, unless a fault explains it',
+  );
 }
 
 /** Errors of attempts that ended before the controller left its breadcrumb. */

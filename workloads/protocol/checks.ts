@@ -43,6 +43,6 @@ export const protocolAnswers: Checker<Evidence> = {
     }
     return findings.looked === 0
       ? []
-      : [findings.result('protocol-answers', 'visits', 'Every answer was right')];
+      : [findings.result('protocol-answers', 'visits', 'Every response was correct')];
   },
 };

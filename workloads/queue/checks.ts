@@ -300,7 +300,7 @@ function takersOnDisk(disks: ServerEvidence['disks']): ReadonlyMap<string, strin
 }
 
 function describeItem({ name, value, entry }: Item, how: string): string {
-  return `${name} (${JSON.stringify(value)}) ${how} by ${clientOf(entry)} (answered ${whenAndWhere(entry)})`;
+  return `${name} (${JSON.stringify(value)}) ${how} by ${clientOf(entry)} (completed ${whenAndWhere(entry)})`;
 }
 
 function add(

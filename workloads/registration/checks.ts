@@ -88,7 +88,11 @@ export function checkRegistration(
     }
     for (const moment of momentsOf(list)) judgeList(findings, list, moment, providers);
   }
-  return findings.result('registration', 'lists', 'Every list held those who lived, and no other');
+  return findings.result(
+    'registration',
+    'lists',
+    'Every list contained exactly the live providers',
+  );
 }
 
 function listViews(operations: readonly Operation[]): readonly ListView[] {
@@ -210,7 +214,7 @@ function judgeList(
 ): void {
   const listed = new Set(list.children);
   const when = isConfirmation
-    ? `still held a list when it was answered from ${formatHex(zxid)}`
+    ? `still held a list when it got a response at zxid ${formatHex(zxid)}`
     : `got a list of ${formatHex(zxid)}`;
   const whose = `${clientOf(list.entry)} ${when} (${whenAndWhere(list.entry)})`;
   for (const name of listed) {

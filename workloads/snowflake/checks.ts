@@ -74,7 +74,7 @@ export function checkSnowflakeIds(operations: readonly Operation[]): CheckResult
   return findings.result(
     'snowflake-ids',
     'ids',
-    'No id was given twice, and those of one maker grew',
+    'No id was generated twice, and the ids of each generator increased',
   );
 }
 

@@ -30,14 +30,14 @@ const alone: Checker<Evidence> = {
       findings.looked++;
       if (Array.isArray(noted) && noted.length === 0) continue;
       const wording = inClauses(
-        `${clientOf(entry)} noted a wrong answer in ${f}`,
+        `${clientOf(entry)} recorded a wrong response in ${f}`,
         `: ${JSON.stringify(value)}`,
       );
       findings.add({ kind: 'wrong-answer', ...wording, entries: [index], time });
     }
     return findings.looked === 0
       ? []
-      : [findings.result('alone', 'operations that judge themselves', 'Every answer was right')];
+      : [findings.result('alone', 'self-checking operations', 'Every response was correct')];
   },
 };
 

@@ -18,7 +18,7 @@ import { withOperations } from '../shared/checks/with-operations.ts';
 
 export const uniqueIdsCheckers = checkersOf<Evidence>(
   {
-    'unique-ids': 'no id is given twice, and later ones are larger',
+    'unique-ids': 'no id is returned twice, and later ids are larger',
     'session-expiry': promises['session-expiry'],
     'final-reads': promises['final-reads'],
   },
@@ -58,7 +58,7 @@ export function checkUniqueIds(operations: readonly Operation[]): CheckResult {
     judgeZxids(findings, given);
     judgeTime(findings, given);
   }
-  return findings.result('unique-ids', 'ids', 'No id was given twice, and later ones are larger');
+  return findings.result('unique-ids', 'ids', 'No id was returned twice, and later ids are larger');
 }
 
 function judgeDuplicates(findings: Findings, given: readonly Given[]): void {
@@ -91,7 +91,7 @@ function judgeTime(findings: Findings, given: readonly Given[]): void {
       if (largest === undefined || before.id > largest.id) largest = before;
     }
     if (largest === undefined || largest.id <= one.id) continue;
-    add(findings, 'ids-against-time', largest, one, 'who asked later got the smaller id');
+    add(findings, 'ids-against-time', largest, one, 'the later request got the smaller id');
   }
 }
 

@@ -207,7 +207,7 @@ function judgeEvenSizes({ tolerance, worlds, isShort }: ClaimEvidence): Finding 
   const lacking = worlds.filter((world) => limitsOf(world).includes(undefined));
   if (lacking.length > 0) {
     const where = sentenceCase(lacking.map(placeOf).join(' and '));
-    const sentence = `${where}, odd and even ensembles were not crashed up to the point where service ends.`;
+    const sentence = `${where}, odd and even ensembles were not crashed until they stopped serving.`;
     return { verdict: 'not-exercised', sentence };
   }
   const sizes = [...new Set(worlds.flatMap(sizesOf))].sort((a, b) => a - b);

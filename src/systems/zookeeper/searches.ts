@@ -56,7 +56,8 @@ const onSite: readonly (readonly [string, Search, sample: number, runs: number])
 export const search: Searches = {
   kind: 'search',
   name: 'search',
-  title: 'Generated programs run, or one part runs alone and meets each fault at each step',
+  title:
+    'Runs generated programs, or runs one component in isolation and injects each fault at each step',
   system: {
     ...zookeeperNodes,
     observers: [

@@ -41,7 +41,9 @@ export const productionSettings: Checker<Evidence> = {
         findings.add({ kind: 'wrong-setting', message, entries: [] });
       }
     }
-    return findings.looked === 0 ? [] : [findings.result(NAME, 'settings', 'Each was as given')];
+    return findings.looked === 0
+      ? []
+      : [findings.result(NAME, 'settings', 'Each setting matched zoo.cfg')];
   },
 };
 

@@ -35,7 +35,7 @@ export const productionFiles: Checker<Evidence> = {
     }
     return findings.looked === 0
       ? []
-      : [findings.result(NAME, 'files', 'Each fitted the settings')];
+      : [findings.result(NAME, 'files', 'The files matched the settings')];
   },
 };
 

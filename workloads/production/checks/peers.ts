@@ -56,7 +56,7 @@ function dueProtection({
 
 export const productionPeers: Checker<Evidence> = {
   name: NAME,
-  promise: 'a real server dials with TLS and SASL as its zoo.cfg says: seen by the other server',
+  promise: 'a real server connects with TLS and SASL as its zoo.cfg says: seen by the other server',
   layer: 'protocol',
   check(evidence) {
     const findings = new Findings();
@@ -65,7 +65,7 @@ export const productionPeers: Checker<Evidence> = {
       for (const [name, due] of Object.entries(dueProtection(caller))) {
         if (seen.fields[name] === due) continue;
         const wording = inClauses(
-          `server ${caller.node} dialled the ${port} port of server ${seen.node} with ${name}=${seen.fields[name]}`,
+          `server ${caller.node} connected to the ${port} port of server ${seen.node} with ${name}=${seen.fields[name]}`,
           `, and its zoo.cfg demands ${name}=${due}`,
         );
         findings.add({ kind: 'wrong-protection', ...wording, entries: [] });
@@ -73,7 +73,7 @@ export const productionPeers: Checker<Evidence> = {
     }
     return findings.looked === 0
       ? []
-      : [findings.result(NAME, 'connections', 'Each was protected as configured')];
+      : [findings.result(NAME, 'connections', 'Each connection used TLS and SASL as configured')];
   },
 };
 

@@ -104,7 +104,7 @@ function addLeftBehind(
   const cause =
     lostCreateNs === undefined
       ? ''
-      : `, after a create that it had sent at ${formatTime(lostCreateNs)} got no answer`;
+      : `, after a create that it had sent at ${formatTime(lostCreateNs)} got no response`;
   const since = Math.max(phase.from, endedNs);
   const after = waiting.filter(({ invoke }) => invoke.time >= since);
   const refused = after.filter(({ completion }) => completion?.type !== 'ok').length;

@@ -170,7 +170,7 @@ function checkTokens(grants: readonly Grant[], name: string): CheckResult {
   return findings.result(
     `${name}-grants`,
     'grants',
-    'Each grant waited for those before that exclude it',
+    'Each grant came after all conflicting grants had ended',
   );
 }
 
@@ -215,7 +215,7 @@ function checkBeliefs(grants: readonly Grant[], timeline: Timeline, name: string
   return findings.result(
     `${name}-beliefs`,
     'beliefs',
-    `No two clients believed to be its only holder`,
+    `No two clients both believed that they were the only holder`,
   );
 }
 

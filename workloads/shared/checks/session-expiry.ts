@@ -54,7 +54,7 @@ export function checkSessionExpiry(evidence: ServerEvidence): CheckResult {
       kind: 'session-outlived-its-client',
       ...inClauses(
         `server ${judge.leader} did not let session ${session} of ${clientOf(entry)} expire by ${formatTime(dueNs)}`,
-        `: the client was gone at ${formatTime(time)}, the session's timeout is ${timeoutNs / 1e6} ms, and the server had led in quiet since ${formatTime(judge.from)}`,
+        `: the client was gone at ${formatTime(time)}, the session's timeout is ${timeoutNs / 1e6} ms, and the server had been a stable leader since ${formatTime(judge.from)}`,
       ),
       entries: [entry.index],
       time: dueNs,

@@ -34,16 +34,16 @@ import { undamagedFiles } from './undamaged-files.ts';
 
 export const contractCheckers = checkersOf<Evidence>(
   {
-    'zookeeper-writes': "every write's zxid is its own, and later writes have larger ones",
+    'zookeeper-writes': 'every write has a unique zxid, and later writes have larger zxids',
     'zookeeper-replies': 'replaying all transactions in zxid order gives every reply and Stat',
-    'zookeeper-multi': 'a multi happens whole or not at all',
+    'zookeeper-multi': 'a multi is applied completely or not at all',
     'zookeeper-sequences': 'sequence numbers under a parent grow and never repeat',
     'zookeeper-order': 'a session never sees an older state than before, even after reconnecting',
     'zookeeper-own-writes': 'a session reads what it has written',
     'zookeeper-reads':
       'a read is a prefix of the transactions, as new as its header says, and obeys the ACL',
     'zookeeper-sync': "a sync brings its server up to its leader's last commit",
-    'zookeeper-ephemerals': 'an ephemeral exists exactly while its session does',
+    'zookeeper-ephemerals': 'an ephemeral node exists for exactly as long as its session',
     'zookeeper-expiry':
       'no session is expired early by a server that stayed with one leader, or by a new leader',
     'zookeeper-watches': 'a watch fires once at most, before its change can be seen',

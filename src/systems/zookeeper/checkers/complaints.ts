@@ -18,7 +18,7 @@ export const complaints = defineChecker(
     layer: 'protocol',
     needs: [OWN_SERVERS],
     items: 'ends of roles and connections',
-    good: 'None was because of a wrong message',
+    good: 'No role or connection ended because of an invalid message',
   },
   ({ events, history, sessions = [] }, findings) => {
     for (const [node, own] of events) {
@@ -56,7 +56,7 @@ export const complaints = defineChecker(
       if (process !== 'nemesis' || f !== 'complaint') continue;
       findings.looked++;
       const wording = inClauses(
-        `an operator got a wrong answer by ${formatTime(time)}`,
+        `an operator got a wrong response by ${formatTime(time)}`,
         `: ${value}`,
       );
       findings.add({ kind: 'protocol-broken', ...wording, entries: [index], time });

@@ -124,7 +124,7 @@ export const durabilityEvents = defineChecker<ServerEvidence>(
     layer: 'protocol',
     needs: [ALL_EVENTS],
     items: 'acknowledged writes and commits',
-    good: 'Every acknowledged write was flushed by a quorum and committed, by the servers’ own account',
+    good: 'Every acknowledged write was flushed by a quorum and committed, according to the servers’ events',
     isRequired: true,
   },
   (evidence, findings) => {

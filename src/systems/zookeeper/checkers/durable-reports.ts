@@ -18,7 +18,7 @@ export const durableReports = defineChecker<ServerEvidence>(
     // Another harness does not say whether it simulates. Its events may have durable states too.
     needs: [{ ...SIMULATION, isMetBy: ({ isSimulated }) => isSimulated !== false }],
     items: 'reports',
-    good: 'All that was reported was durable',
+    good: 'Everything that a server reported as durable was on its disk',
   },
   ({ events }, findings) => {
     for (const role of [...events.values()].flatMap(rolesIn)) {

@@ -16,8 +16,8 @@ export const endedSessions = defineChecker(
     name: 'ended-sessions',
     promise: 'no server responds to a session after applying the end of that session',
     layer: 'contract',
-    items: 'answers in sessions that ended',
-    good: 'No server answered a session that had ended',
+    items: 'responses in sessions that ended',
+    good: 'No server responded to a session that had ended',
   },
   (evidence, findings) => {
     // An end that is not on the disks of a quorum may never have taken effect.
@@ -35,7 +35,7 @@ export const endedSessions = defineChecker(
       findings.add({
         kind: 'served-after-end',
         ...inClauses(
-          `server ${node ?? '?'} still answered session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} (zxid ${formatHex(BigInt(zxid))})`,
+          `server ${node ?? '?'} still responded to session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} (zxid ${formatHex(BigInt(zxid))})`,
           `, although the session had ended at zxid ${formatHex(end)}`,
         ),
         entries: [],

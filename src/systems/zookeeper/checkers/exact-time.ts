@@ -62,7 +62,7 @@ export const lonelyLeaders = defineChecker(
     layer: 'protocol',
     needs: [SIMULATION],
     items: 'leaders',
-    good: 'Every leader without a quorum gave up',
+    good: 'Every leader without a quorum stepped down',
   },
   (evidence, findings) => {
     const { plan, events } = evidence;
@@ -161,7 +161,7 @@ function judgeSteadyRun(evidence: Evidence, findings: Findings): void {
     const message = `client ${client} gave up its ${f} and its connection at ${formatTime(time)}`;
     if (hasOnlyPinged(evidence, session)) {
       const why =
-        'it had stopped sending its requests, although the server had answered all, and its pings';
+        'it had stopped sending its requests, although the server had responded to all earlier requests and to its pings';
       findings.add({
         kind: 'requests-not-sent',
         ...inClauses(message, `: ${why}`),
@@ -178,7 +178,7 @@ function judgeSteadyRun(evidence: Evidence, findings: Findings): void {
   const { time } = lost.end;
   const answers = callsOn(evidence, lost).filter(({ isAnswered }) => isAnswered);
   const wording = inClauses(
-    `${clientText(lost.client)} lost its connection without a fault at ${formatTime(time)}, after ${answers.length} answers`,
+    `${clientText(lost.client)} lost its connection without a fault at ${formatTime(time)}, after ${answers.length} responses`,
     `: ${describeLoss(evidence, lost.session.id, time)}`,
   );
   const stall = stallBefore(evidence, time);

@@ -30,7 +30,7 @@ export const exceptions = defineChecker(
     promise: "the logs of Apache's servers show no programming errors",
     layer: 'protocol',
     items: 'logs of servers',
-    good: 'None shows a mistake of the server',
+    good: 'No log shows a programming error in the server',
   },
   (evidence, findings) => {
     for (const [node, own] of evidence.exceptions ?? []) {

@@ -20,7 +20,7 @@ export const idleServers = defineChecker(
     layer: 'progress',
     needs: [SIMULATION],
     items: 'idle servers',
-    good: 'They kept nothing for past requests',
+    good: 'No idle server kept state for past requests',
   },
   (evidence, findings) => {
     for (const [node, own] of evidence.events) {

@@ -19,7 +19,7 @@ export const keptLimits = defineChecker(
     layer: 'protocol',
     needs: [SIMULATION],
     items: 'servers and long messages',
-    good: 'None exceeded a limit',
+    good: 'No server or message exceeded a limit',
   },
   (evidence, findings) => {
     const { plan, disks, events, logRecords = [] } = evidence;

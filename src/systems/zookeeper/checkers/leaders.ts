@@ -19,11 +19,11 @@ import { defineChecker, SOME_EVENTS } from './define.ts';
 export const oneLeaderPerEpoch = defineChecker<ServerEvidence>(
   {
     name: 'one-leader-per-epoch',
-    promise: 'each epoch has one established leader at most, made by a quorum',
+    promise: 'each epoch has at most one established leader, elected by a quorum',
     layer: 'protocol',
     needs: [SOME_EVENTS],
     items: 'established leaders',
-    good: 'Each epoch had at most one established leader, made by a quorum',
+    good: 'Each epoch had at most one established leader, elected by a quorum',
     isRequired: true,
   },
   (evidence, findings) => {
@@ -166,7 +166,7 @@ function conflict(
 export const oneTransactionPerZxid = defineChecker<ServerEvidence>(
   {
     name: 'one-transaction-per-zxid',
-    promise: 'a zxid names one transaction',
+    promise: 'each zxid identifies only one transaction',
     layer: 'protocol',
     items: 'acknowledged zxids and epochs',
     good: 'No two writes were acknowledged under one zxid, and epochs on disk are in order',

@@ -41,7 +41,7 @@ export const resumedSessions = defineChecker(
     promise: "a resumed session sees the outcome of all its earlier writes: on Umpire's servers",
     layer: 'contract',
     needs: [ALL_EVENTS, LAST_DECIDED],
-    items: 'connections after a write without an answer',
+    items: 'connections after a write without a response',
     good: 'Each resumed session saw its earlier writes',
   },
   (evidence, findings) => {
@@ -80,7 +80,7 @@ function judgeReply(
   findings.add({
     kind: 'resumed-before-own-write',
     ...inClauses(
-      `server ${node ?? '?'} answered the resumed session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} from zxid ${hex(zxid)}`,
+      `server ${node ?? '?'} responded to the resumed session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} from zxid ${hex(zxid)}`,
       `, without the ${write.op} that it had sent on an earlier connection, which took effect at zxid ${formatHex(write.zxid)}`,
     ),
     entries: [],

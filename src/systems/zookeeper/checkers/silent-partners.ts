@@ -35,7 +35,7 @@ export const silentPartners = defineChecker(
     layer: 'protocol',
     needs: [SIMULATION],
     items: 'waits of servers',
-    good: 'Each kept its limit',
+    good: 'Each server waited as long as its timeouts specify',
   },
   (evidence, findings) => {
     const cluster = ensembleOf(evidence.plan.cluster);

@@ -29,7 +29,7 @@ export function checkTapClients(
   return check.findings.result(
     'tap-clients',
     'acknowledged writes',
-    `Every write was answered after a quorum had acknowledged its proposal on the wire${end}`,
+    `Every write got its response after a quorum had acknowledged its proposal on the wire${end}`,
   );
 }
 

@@ -34,7 +34,7 @@ export const timelyService = defineChecker(
     layer: 'progress',
     needs: [SIMULATION],
     items: 'times with a healthy quorum',
-    good: 'It always made progress',
+    good: 'A healthy quorum always made progress',
   },
   (evidence, findings) => {
     const boundNs = 1e6 * progressBoundMs(ensembleOf(withTimeLimits(evidence.plan).cluster));
@@ -58,7 +58,7 @@ export const timelyService = defineChecker(
           kind: 'server-does-not-serve',
           ...inClauses(
             `${text} from ${formatTime(from)} to ${formatTime(until)}`,
-            `, although a quorum without a fault ran and was connected all the time${explainOutage(evidence.events, nodes, until)}`,
+            `, although a quorum of healthy servers was running and connected the whole time${explainOutage(evidence.events, nodes, until)}`,
           ),
           entries: [],
           time: from + boundNs,
@@ -131,8 +131,8 @@ function* attemptsOf(evidence: Evidence): Generator<Attempt> {
     const { node = 0, client, end } = connection;
     const [until, nodes] = [end?.time ?? from, [node]];
     if (isWriteOp(op))
-      yield { from, until, nodes, isAnswered, text: `server ${node} answered no write` };
-    yield { from, until, nodes, isAnswered, text: `${clientText(client)} got no answer` };
+      yield { from, until, nodes, isAnswered, text: `server ${node} responded to no write` };
+    yield { from, until, nodes, isAnswered, text: `${clientText(client)} got no response` };
   }
 }
 

@@ -110,7 +110,7 @@ export const trueReasons = defineChecker(
     layer: 'contract',
     needs: [SIMULATION],
     items: 'closings and refusals',
-    good: 'Each had a true reason',
+    good: 'Every reason that a server gave was true',
   },
   (evidence, findings) => {
     const judge = (isTrue: boolean, node: number, time: number, text: string): void => {
@@ -146,7 +146,7 @@ export const trueReasons = defineChecker(
           dropProofs[drop.fields.code as DropCode](evidence, connection, time),
           node,
           time,
-          `${closed} because ${drop.fields.reason}, but that was not so`,
+          `${closed} because ${drop.fields.reason}, but that reason was false`,
         );
       // The drop may come before the client has the answer to its handshake.
       else if (span.from > connection.begunTime)
@@ -165,7 +165,7 @@ export const trueReasons = defineChecker(
           isTrue,
           node,
           endTime,
-          `refused ${op} of ${clientText(client)} with ${error} at ${formatTime(endTime)}, but that was not so`,
+          `refused ${op} of ${clientText(client)} with ${error} at ${formatTime(endTime)}, but that error did not apply`,
         );
     }
     const handshakes = new Map<string, JournalRecord>();

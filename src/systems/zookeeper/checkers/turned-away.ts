@@ -30,7 +30,7 @@ export const joinedLearners = defineChecker(
     layer: 'progress',
     needs: [SIMULATION],
     items: 'servers that joined',
-    good: 'None was turned away while no fault was open',
+    good: 'No server lost its leader unless a fault was active',
   },
   (evidence, findings) => {
     const { syncLimit, tickTimeMs } = ensembleOf(evidence.plan.cluster);

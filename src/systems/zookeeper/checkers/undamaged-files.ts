@@ -21,7 +21,7 @@ export const undamagedFiles = defineChecker(
     layer: 'disk',
     needs: [OWN_SERVERS],
     items: 'log files',
-    good: 'Only the newest may have a torn end',
+    good: 'All log files were readable, except for a torn write at the end of the newest file',
   },
   ({ plan, disks, reports = [] }, findings) => {
     if (plan.faults.some(isDamage)) return;

@@ -478,7 +478,7 @@ function judgeReadOnly(findings: Findings, call: Call): void {
   findings.add({
     ...factsOf(call),
     kind: 'write-without-leader',
-    message: `${callText(call)} was answered by a server that had no leader`,
+    message: `${callText(call)} got a response from a server that had no leader`,
   });
 }
 

@@ -121,13 +121,13 @@ describe('the checks of a hot standby', () => {
     [
       'edit-written-twice',
       [...second, act(2, 'edit', 2, 2)],
-      'edit 2 was written twice: by nn1 (epoch 1, answered at 3.000 s) and by nn2 (epoch 2, answered at 7.000 s)',
+      'edit 2 was written twice: by nn1 (epoch 1, completed at 3.000 s) and by nn2 (epoch 2, completed at 7.000 s)',
     ],
     [
       'edit-lost',
       [...first, act(2, 'stand', 2, 3, { earlier: 'nn1' }), log('', '')],
-      'edit 2 of nn1 (epoch 1, answered at 3.000 s) is lost: the recovered log has the beginning of the segment of ' +
-        'nn2 (epoch 2, answered at 5.000 s) in its place',
+      'edit 2 of nn1 (epoch 1, completed at 3.000 s) is lost: the recovered log has the beginning of the segment of ' +
+        'nn2 (epoch 2, completed at 5.000 s) in its place',
     ],
     ['edit-lost', [...first, log('')], /has no edit in its place$/],
     [

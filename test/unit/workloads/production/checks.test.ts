@@ -123,7 +123,9 @@ describe('calls between servers', () => {
 
   test.each(['tls', 'certificate', 'user'])('a call without %s is a violation', (name) => {
     expect(problems(productionPeers, called({ [name]: 'none' }))).toEqual([
-      expect.stringContaining(`server 2 dialled the quorum port of server 3 with ${name}=none`),
+      expect.stringContaining(
+        `server 2 connected to the quorum port of server 3 with ${name}=none`,
+      ),
     ]);
   });
 

@@ -179,7 +179,7 @@ export class SessionCollector {
   }: Extract<JournalRecord, { type: 'connecting' }>): void {
     const seen = this.#sessions.get(session)?.lastAnswerZxid ?? 0;
     if (lastZxidSeen >= seen) return;
-    const what = `it named zxid ${hex(lastZxidSeen)}, and had got an answer of zxid ${hex(seen)}`;
+    const what = `it reported zxid ${hex(lastZxidSeen)}, but had already received a response with zxid ${hex(seen)}`;
     this.#irregularities.push({ kind: 'forgotten-zxid', client, session, node, time, what });
   }
 
@@ -319,7 +319,7 @@ export class SessionCollector {
       this.#irregularities.push({ ...base, kind: 'reply-to-nothing', what });
       return undefined;
     }
-    const what = `xid ${xid} was answered before xid ${first}, which was asked first`;
+    const what = `xid ${xid} got its response before xid ${first}, which was sent first`;
     this.#irregularities.push({ ...base, kind: 'reply-out-of-order', what });
     return client.pending.splice(at, 1)[0];
   }

@@ -49,7 +49,9 @@ export function checkFinalReads(
     const answered = new Set(group.map(({ node }) => node));
     const missing = nodes.filter((node) => !answered.has(node));
     if (missing.length > 0) {
-      findings.leaveOpen(`${group[0]?.f} of ${group[0]?.path}: no answer of ${serversOf(missing)}`);
+      findings.leaveOpen(
+        `${group[0]?.f} of ${group[0]?.path}: no response from ${serversOf(missing)}`,
+      );
     }
     judgeAgreement(findings, group);
     for (const read of group) judgeAgainstWrites(findings, read, writes);

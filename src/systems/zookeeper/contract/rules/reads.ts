@@ -205,7 +205,7 @@ export class ReadJudge {
         kind: 'ephemeral-outlives-session',
         ...inClauses(
           `${serverText(connection.node)} kept ${child} when ${whose} ended at zxid ${hex(end.zxid)}`,
-          `: it lists the node in its answer to ${requestText(call)} at ${formatTime(call.endTime)}`,
+          `: it lists the node in its response to ${requestText(call)} at ${formatTime(call.endTime)}`,
         ),
       });
       return true;

@@ -36,14 +36,14 @@ export function checkReturnedReads(
       kind: 'answer-from-nowhere',
       ...inClauses(
         `${operation.f} of ${path} by ${clientOf(entry)} returned ${JSON.stringify(value)} ${whenAndWhere(entry)}`,
-        ', but no server had answered that since it began',
+        ', but no server had sent that result since the read began',
       ),
       entries: [operation.invoke.index, entry.index],
       time: entry.time,
       path,
     });
   }
-  return findings.result('returned-reads', 'reads', 'Every read returned what a server answered');
+  return findings.result('returned-reads', 'reads', 'Every read returned the response of a server');
 }
 
 /** A refusal as a program has caught it. An operation lists such texts in the field `refusals` of its value. */
@@ -72,7 +72,7 @@ export function checkReturnedErrors(
     for (const refusal of (field(entry.value, 'refusals') ?? []) as readonly string[]) {
       findings.looked++;
       if (answered.has(refusal)) continue;
-      const message = `${clientOf(entry)} threw ${refusal}, but no server had answered that`;
+      const message = `${clientOf(entry)} threw ${refusal}, but no server had returned that error`;
       findings.add({
         kind: 'error-from-nowhere',
         message,
@@ -81,7 +81,7 @@ export function checkReturnedErrors(
       });
     }
   }
-  return findings.result('returned-errors', 'errors', 'Every error was the answer of a server');
+  return findings.result('returned-errors', 'errors', 'Every error came from a server');
 }
 
 const nameOf = (...parts: readonly unknown[]): string => parts.map((part) => part ?? '').join(' ');

@@ -14,7 +14,7 @@ import { isDone, isWrite } from '../transactions.ts';
 const Kind = { session: 0, time: 1, overwrites: 2, isReadBy: 3, isReadBefore: 4 } as const;
 const words: readonly string[] = [
   'comes before, in its session,',
-  'was answered before the request of',
+  'completed before the start of',
   'is overwritten by',
   'is read by',
   'does not see',

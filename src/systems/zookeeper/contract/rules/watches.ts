@@ -293,7 +293,7 @@ class ConnectionWatches {
   ): void {
     const isCall = by instanceof Call;
     const text = isCall
-      ? `it answered ${requestText(by)} at ${formatTime(by.endTime)}`
+      ? `it responded to ${requestText(by)} at ${formatTime(by.endTime)}`
       : `${by.event} ${by.path} at ${formatTime(by.time)}`;
     this.#findings.add({
       ...(isCall ? factsOf(by) : factsOfEvent(by)),

@@ -121,8 +121,8 @@ describe('the rule of progress', () => {
   const answered = { type: 'reply', xid: 1, zxid: 1, reply: {} };
   test.each([
     ['server 1 accepted no client', []],
-    ['client 1 got no answer', [connected, asked(1, 'sync')]],
-    ['server 1 answered no write', [connected, asked(1, 'sync'), answered, asked(2, 'delete')]],
+    ['client 1 got no response', [connected, asked(1, 'sync')]],
+    ['server 1 responded to no write', [connected, asked(1, 'sync'), answered, asked(2, 'delete')]],
   ])('reports that %s while the client keeps trying', (text, records) => {
     const trying = (everyNs, ...faults) => {
       const all = [
