@@ -46,7 +46,7 @@ export const capAndBaseChapter: Chapter = {
       sources: ['S4'],
       expected: 'qualified',
       remark: {
-        en: 'C means linearizable writes and per-session prefix reads; a minority may still answer plain reads until its timeouts.',
+        en: 'Consistency here means that writes are linearizable and that each session reads a prefix of them. A minority may still serve plain reads until its timeouts expire.',
         zh: 'C 指写线性一致、每个会话按前缀读；少数派在超时之前还可能回答普通读。',
       },
       recorded: ['sim', 'cluster'],
@@ -60,7 +60,7 @@ export const capAndBaseChapter: Chapter = {
       sources: ['S4'],
       expected: 'holds',
       remark: {
-        en: "Of a registry of ours with Eureka's API; the product itself is not tested.",
+        en: "This is tested on Umpire's own registry, which has Eureka's API. Eureka itself is not tested.",
         zh: '指本项目按 Eureka 接口写的注册中心；没有测试产品本身。',
       },
       model: {
@@ -79,7 +79,7 @@ export const capAndBaseChapter: Chapter = {
       sources: ['S4'],
       expected: 'holds',
       remark: {
-        en: "The client chooses for each instance; no instance has both. Of a registry of ours with Nacos' interface, which refuses look-ups without a quorum; Nacos answers them from memory.",
+        en: "The client chooses CP or AP for each instance, and no instance has both. This is tested on Umpire's own registry with Nacos' interface. That registry refuses look-ups without a quorum, whereas Nacos serves them from memory.",
         zh: '由客户端为每个实例选择模式，同一个实例不会两者兼有。指本项目按 Nacos 接口写的注册中心：没有多数派时它拒绝查询，而 Nacos 会用内存中的数据回答。',
       },
       model: {
@@ -170,7 +170,7 @@ export const capAndBaseChapter: Chapter = {
       sources: ['S4'],
       expected: 'qualified',
       remark: {
-        en: 'If replicas exchange removals too. Heartbeats repair only what still lives: a removal that was lost stays unknown.',
+        en: 'Only if replicas also exchange removals. Heartbeats repair only live entries, so they never repair a lost removal.',
         zh: '前提是副本也交换删除记录。心跳只能修复仍然存在的实例，丢失的删除操作不会被补上。',
       },
       model: { asStated: [holds('repair', 'allBecomeEqual', { repair: 'gossip' })] },

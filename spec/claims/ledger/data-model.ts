@@ -25,7 +25,7 @@ export const dataModelChapter: Chapter = {
       sources: ['S2', 'S4'],
       expected: 'qualified',
       remark: {
-        en: 'The default limit, and it is on the packet (0xfffff bytes).',
+        en: 'This is the default limit, and it applies to the whole packet (0xfffff bytes).',
         zh: '这是默认上限，而且限制的是整个请求包（0xfffff 字节）。',
       },
       recorded: ['cluster'],
@@ -49,7 +49,7 @@ export const dataModelChapter: Chapter = {
       sources: ['S0', 'S2', 'S4'],
       expected: 'qualified',
       remark: {
-        en: 'With its session, not with the connection.',
+        en: 'The node disappears when its session ends, not when the connection closes.',
         zh: '随会话消失，而不是随连接断开消失。',
       },
       recorded: ['sim', 'cluster'],
@@ -164,7 +164,7 @@ export const dataModelChapter: Chapter = {
       sources: ['S4'],
       expected: 'qualified',
       remark: {
-        en: 'To a server in the quorum that is not behind what the client has seen.',
+        en: 'The server must be in the quorum, and must have every transaction that the client has seen.',
         zh: '那台服务器要在过半集合里，而且不落后于客户端已经看到的数据。',
       },
       recorded: ['sim', 'cluster'],
@@ -178,7 +178,7 @@ export const dataModelChapter: Chapter = {
       sources: ['S4'],
       expected: 'holds',
       remark: {
-        en: 'With an id rule that does not rest on the clock alone; a clock-based seed alone repeats ids.',
+        en: 'Only if ids do not depend on the clock alone, because ids that are seeded only from the clock can repeat.',
         zh: '编号规则不能只依赖时钟；只以时钟为种子会重复。',
       },
       recorded: ['sim', 'cluster'],

@@ -93,7 +93,7 @@ export const guaranteesChapter: Chapter = {
       sources: ['S4'],
       expected: 'refuted',
       remark: {
-        en: 'Plain reads may be stale, and so may reads after sync, which asks no quorum. A write of one’s own and the read after it, taken as one operation, are consistent.',
+        en: 'Plain reads may be stale, and so may reads after sync, because sync does not contact a quorum. A client’s own write followed by a read is consistent if the two are treated as one operation.',
         zh: '普通读可能是旧的；sync 不询问过半服务器，sync 之后的读也可能是旧的。把自己的一次写和随后的读当作一个操作，才是一致的。',
       },
       model: {

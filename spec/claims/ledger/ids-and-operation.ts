@@ -13,7 +13,7 @@ export const idsChapter: Chapter = {
       sources: ['S4'],
       expected: 'qualified',
       remark: {
-        en: 'Per scheme: ids from clocks break when the clock goes back, unless the number of their worker has a time limit. Redis and a database with a standby may repeat ids after a failover.',
+        en: 'It depends on the scheme. Clock-based ids can repeat when the clock goes back, unless the worker number has a time limit. Redis and a database with a standby may repeat ids after a failover.',
         zh: '因方案而异：依赖时钟的 ID 在时钟回拨时会重复，除非工作节点编号带有时间上限；Redis 和带备库的数据库在主从切换后可能重复。',
       },
       recorded: ['sim', 'cluster'],
@@ -34,7 +34,7 @@ export const idsChapter: Chapter = {
       sources: ['S4'],
       expected: 'qualified',
       remark: {
-        en: 'Versions 1 and 4 are. Version 7 is ordered, as far as the clocks agree.',
+        en: 'Versions 1 and 4 are unordered. Version 7 is ordered, as far as the clocks agree.',
         zh: 'v1、v4 无序；v7 有序，前提是各机器时钟一致。',
       },
       recorded: ['sim'],

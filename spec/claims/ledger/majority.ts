@@ -139,7 +139,7 @@ export const majorityChapter: Chapter = {
       sources: ['S2', 'S3', 'S4'],
       expected: 'qualified',
       remark: {
-        en: 'For tolerance and writes. An even size tolerates no more and its writes cost more, but it adds one reader and one copy.',
+        en: 'This holds for fault tolerance and writes. An even size tolerates no more crashes than the odd size below it, and its writes cost more, but it adds a server for reads and a copy of the data.',
         zh: '就容忍度和写入而言。偶数台不多容忍故障、写入更贵，但多一台读服务器和一个副本。',
       },
       model: {

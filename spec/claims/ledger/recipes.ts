@@ -14,7 +14,7 @@ export const recipesChapter: Chapter = {
       sources: ['S0', 'S4'],
       expected: 'qualified',
       remark: {
-        en: 'A paused holder whose session expired overlaps with the next one; fencing by zxid closes it.',
+        en: 'A paused holder whose session has expired can overlap with the next holder. Using the zxid as a fencing token makes the overlap harmless.',
         zh: '会话过期却被暂停的持有者会与下一个重叠；用 zxid 作栅栏可以避免。',
       },
       model: {
@@ -91,7 +91,7 @@ export const recipesChapter: Chapter = {
       sources: ['S0', 'S1', 'S4'],
       expected: 'holds',
       remark: {
-        en: 'One recorded master; a paused old one may still believe, as in R1.',
+        en: 'Only one master is recorded, but a paused former master may still believe that it is the master, as in R1.',
         zh: '登记的 Master 只有一个；被暂停的旧 Master 可能还以为自己是，同 R1。',
       },
       model: {
@@ -198,7 +198,7 @@ export const recipesChapter: Chapter = {
       sources: ['S0', 'S1'],
       expected: 'qualified',
       remark: {
-        en: 'Only with fencing of the old active. This judges the rules of ZKFC and of the journals, not the code of Hadoop.',
+        en: 'Only if the previously active node is fenced. This checks the rules of ZKFC and of the journals, not the code of Hadoop.',
         zh: '只在把旧的 active 隔离掉的情况下。这里判断的是 ZKFC 和 JournalNode 的规则，而不是 Hadoop 的代码。',
       },
       model: {

@@ -155,7 +155,7 @@ export const zabChapter: Chapter = {
       sources: ['S4'],
       expected: 'qualified',
       remark: {
-        en: 'They are in no quorum, but each costs the leader a stream.',
+        en: 'Observers are not part of any quorum, but the leader has to send its transactions to each of them.',
         zh: '它们不在任何过半集合里，但每一台都要 leader 多发一份数据。',
       },
       recorded: ['measure'],
@@ -169,7 +169,7 @@ export const zabChapter: Chapter = {
       sources: ['S1'],
       expected: 'qualified',
       remark: {
-        en: "The cost grows linearly; latency grows with the majority's order statistic.",
+        en: 'The cost grows linearly; latency depends on the slowest server of the fastest majority.',
         zh: '开销线性增长；延迟取决于过半中最慢的一台。',
       },
       recorded: ['measure'],
@@ -190,7 +190,7 @@ export const zabChapter: Chapter = {
       sources: ['S4'],
       expected: 'holds',
       remark: {
-        en: 'Read-only mode, where it is enabled, still answers reads.',
+        en: 'Read-only mode, where it is enabled, still serves reads.',
         zh: '启用只读模式时仍能读。',
       },
       recorded: ['sim', 'cluster'],
@@ -204,7 +204,7 @@ export const zabChapter: Chapter = {
       sources: ['S4'],
       expected: 'qualified',
       remark: {
-        en: "So in the paper; ZooKeeper's followers send only their last zxid and epochs.",
+        en: "This is true of the ZAB paper, but ZooKeeper's followers send only their last zxid and epochs.",
         zh: '论文如此；ZooKeeper 的 follower 只发送最后的 zxid 和纪元。',
       },
       recorded: ['sim'],
