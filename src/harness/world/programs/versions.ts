@@ -6,6 +6,8 @@ import { dirname, join } from 'node:path';
 type Versions = Readonly<Record<string, string>>;
 type Manifest = Partial<Record<'name' | 'version' | 'type', string>>;
 
+const NONE = 'none';
+
 const manifests = new Map<string, Manifest>();
 
 /** The nearest package.json above a file. */
@@ -36,23 +38,31 @@ export function versionsOf(
   return {
     'Node.js': process.version,
     locale: new Intl.Collator().resolvedOptions().locale,
-    packages: [...packages].sort().join(', ') || 'none',
+    packages: [...packages].sort().join(', ') || NONE,
     'program files': hashOf([...sources.values()].sort().join()).slice(0, 12),
     ...(servers.size > 0 && { servers: [...servers].sort().join(', ') }),
   };
 }
 
-/** One phrase for each version that differs. */
-export function changedVersions(then: Versions = {}, now: Versions = {}): string[] {
-  const only = (list = '', other = ''): string =>
+/** One phrase for each version that differs, such as `packages (was pg@8.1.0, now pg@8.2.0)`. */
+export function changedVersions(stored: Versions = {}, current: Versions = {}): string[] {
+  // A stored result also describes its host, on which no trace depends.
+  return Object.keys({ ...current, servers: '' })
+    .filter((name) => stored[name] !== current[name])
+    .map((name) => `${name} (${describeChange(stored[name], current[name])})`);
+}
+
+/** Each argument is a list with commas. Items that are in both lists are left out. */
+function describeChange(stored: string | undefined, current = NONE): string {
+  if (stored === undefined) return `was not recorded, now ${current}`;
+  const onlyIn = (list: string, other: string): string =>
     list
       .split(', ')
-      .filter((one) => !other.split(', ').includes(one))
-      .join(', ') || 'none';
-  // A stored result also describes its host, on which no trace depends.
-  return Object.keys({ ...now, servers: '' })
-    .filter((name) => then[name] !== now[name])
-    .map(
-      (name) => `${name} (${only(then[name], now[name])} then, ${only(now[name], then[name])} now)`,
-    );
+      .filter((item) => item !== NONE && !other.split(', ').includes(item))
+      .join(', ');
+  const removed = onlyIn(stored, current);
+  const added = onlyIn(current, stored);
+  if (removed === '') return `added ${added}`;
+  if (added === '') return `removed ${removed}`;
+  return `was ${removed}, now ${added}`;
 }
