@@ -146,6 +146,8 @@ function leftOut(evidence: Evidence, isWritingExpected: boolean): string[] {
       .map(({ id, kind, whyUnmet }) => `fault ${id} (${kind}) did not count: ${whyUnmet}`),
     ...[...new Set(unmet.map(({ why }) => why))].map((reason) => {
       const kinds = unmet.filter(({ why }) => why === reason).map(({ kind }) => kind);
+      // The order is fixed, so that a job recognizes the same note in several runs.
+      kinds.sort();
       return `${kinds.join(', ')} ${kinds.length === 1 ? 'was' : 'were'} not tested: ${reason}`;
     }),
   ];

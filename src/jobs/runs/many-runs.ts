@@ -147,19 +147,23 @@ const sums: readonly ((runs: readonly RunResult[]) => string[])[] = [
 function notesOf({ results, byChance }: ManyRuns): string[] {
   const thin = results.filter(({ verdict }) => verdict !== 'pass').length;
   const passed = results.filter(({ verdict }) => verdict === 'pass');
-  // A note that several runs have names the first one.
-  const firstRuns = new Map<string, string>();
+  const runsByNote = new Map<string, RunResult[]>();
   const summed = new Set<(typeof sums)[number]>();
   for (const run of passed) {
     for (const note of run.reasons) {
       const sum = sums.find((one) => one([run]).includes(note));
       if (sum !== undefined) summed.add(sum);
-      else if (!firstRuns.has(note))
-        firstRuns.set(note, `${note} (${run.workload}, seed ${run.seed})`);
+      else runsByNote.getOrInsert(note, []).push(run);
     }
   }
   const ofAll = sums.filter((sum) => summed.has(sum)).flatMap((sum) => sum(results));
-  const notes = [...ofAll, ...firstRuns.values()];
+  // A note that only some runs have names the first of them.
+  const ofSome = Array.from(runsByNote, ([note, [first, ...others]]) =>
+    first === undefined || others.length + 1 === results.length
+      ? note
+      : `${note} (${first.workload}, seed ${first.seed})`,
+  );
+  const notes = [...ofAll, ...ofSome];
   const runs = counted(thin, 'run');
   const note =
     byChance === undefined

@@ -44,7 +44,7 @@ async function withShrunkRun(
   const { progress, signal, testbed, triage } = context;
   const budgetMs = triage.shrinkMs ?? (plan.file === undefined ? 0 : DEFAULT_SHRINK_MS);
   if (!isShrinkable(result) || budgetMs === 0 || signal.aborted) return summary;
-  progress.line(`Found a violation, and shrinking it (Ctrl-C stops that): ${result.sentence}`);
+  progress.line(`Found a violation. Shrinking it now (Ctrl-C stops shrinking): ${result.sentence}`);
   const shrunk = await shrinkFailure(run, budgetMs, context, triage.shrinkMs === undefined);
   if (shrunk === undefined) return summary;
   progress.line(describeShrunk(plan, shrunk, signal.aborted));

@@ -38,7 +38,7 @@ test('a correct client passes all phases, and the verdict says what met traffic'
     expect(faults.map((fault) => fault.kind)).toContain(kind);
   }
   expect(reasons[1]).toMatch(
-    /partition-one.* were not tested: there was no traffic between the nodes/,
+    /partition-halves, .*partition-one, .*slow-links were not tested: there was no traffic between the nodes/,
   );
   expect(reasons.join()).toContain('a connection that hangs forever (add `callLimitMs`)');
   expect(faults.filter(({ kind }) => kind.startsWith('partition'))).toEqual([]);

@@ -27,3 +27,12 @@ test('a fault that met no operations is made up for by a run of any workload, an
   expect(verdictOf(idle, run('queue', { 'operation read succeeded': 1 }))).toBe('not-exercised');
   expect(verdictOf(idle, run('lock', { 'operation read succeeded': 1 }))).toBe('pass');
 });
+
+test('a note names its first run, unless all runs have it', () => {
+  const results = [
+    { ...run('lock', {}), seed: '1', faults: [], reasons: ['in all'] },
+    { ...run('lock', {}), seed: '2', faults: [], reasons: ['in all', 'in one'] },
+  ];
+  const many = { results, selfCheck: [], goals: [], nondeterministic: [], otherReasons: [] };
+  expect(judgeMany(many).remarks).toEqual(['in all', 'in one (lock, seed 2)']);
+});
