@@ -539,12 +539,12 @@ export const scenes: readonly Scene[] = [
           'The store rejects the old holder. Two clients believed that they held the lock: {old}’s client resumed with lock {low}, but the store had already seen lock {high}. This number is the fencing token, and only the store can check it.',
       },
       zh: {
-        title: '暂停持锁的客户端，但有防护令牌',
+        title: '暂停持锁的客户端，但有栅栏令牌',
         question:
           '持锁的客户端停顿了五秒。每把锁的编号都比前一把大，存储会拒绝比它见过的更小的编号。会发生什么？',
         guesses: ['只有一个客户端持有锁', '存储拒绝旧的持锁者', '两次写入都丢失'],
         answer:
-          '存储拒绝旧的持锁者。有两个客户端以为自己持有锁：{old} 的客户端醒来时拿着 {low} 号锁，而存储已经见过 {high} 号锁。这个编号就是防护令牌（fencing token），只有存储能检查它。',
+          '存储拒绝旧的持锁者。有两个客户端以为自己持有锁：{old} 的客户端醒来时拿着 {low} 号锁，而存储已经见过 {high} 号锁。这个编号就是栅栏令牌（fencing token），只有存储能检查它。',
       },
     },
   },

@@ -17,15 +17,16 @@ export class Track<T> {
 
   /** The value that held at `atUs`; undefined before the first one. */
   at(atUs: number): T | undefined {
-    return this.#values[this.#countUntil(atUs) - 1];
+    return this.#values[this.countUntil(atUs) - 1];
   }
 
   /** Values that began after `fromUs` and at `toUs` at the latest. */
   between(fromUs: number, toUs: number): readonly T[] {
-    return this.#values.slice(this.#countUntil(fromUs), this.#countUntil(toUs));
+    return this.#values.slice(this.countUntil(fromUs), this.countUntil(toUs));
   }
 
-  #countUntil(atUs: number): number {
+  /** The number of values that began at `atUs` or earlier. */
+  countUntil(atUs: number): number {
     return firstIndex(this.#times.length, (at) => (this.#times[at] as number) > atUs);
   }
 }

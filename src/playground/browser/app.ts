@@ -156,12 +156,11 @@ function draw(): void {
   else drawLecture(state.lecture);
 }
 
-/** Updates the log if it has changed. */
-function list(events: readonly ShownEvent[]): void {
-  const key = `${events.filter(({ isLater }) => isLater).length} of ${events.length}`;
+/** Called in every frame, so it builds the log's sentences only if `key` has changed. */
+function list(key: string, events: () => readonly ShownEvent[]): void {
   if (key === listed) return;
   listed = key;
-  showEvents(events);
+  showEvents(events());
 }
 
 function showClock(value: number, max: number, text: string): void {
@@ -179,8 +178,9 @@ function drawLecture({ play, position, reached }: Lecture): void {
   showClock(position, frames.length, `${done} / ${frames.length}`);
   const chosen = frames[done - 1]?.chosen ?? [];
   showRuling(chosen.length > 1 ? 'out' : 'in', ruledChosen(chosen, language));
-  list(
-    frames.slice(0, Math.floor(reached)).map(({ step }, index) => ({
+  const count = Math.floor(reached);
+  list(`${done} of ${count}`, () =>
+    frames.slice(0, count).map(({ step }, index) => ({
       time: `${index + 1}`,
       sentence: stepSentence(step, language),
       open: () => state.seek(index + 1),
@@ -202,21 +202,26 @@ function drawMatch(): void {
     const evidence = ruling.core?.map((call) => evidenceOf(call, language));
     showRuling(ruling.verdict, ruled(ruling, match, cursorUs, language), evidence);
   }
+  const counts = [cursorUs, match.nowUs].map((atUs) => match.notes.countUntil(atUs));
+  list(JSON.stringify([counts, outUs, ruling?.verdict]), () => matchEvents(outUs));
+}
+
+function matchEvents(outUs: number | undefined): ShownEvent[] {
+  const { language } = state;
+  const { match, cursorUs } = game;
   const events = match.notes.between(0, match.nowUs).flatMap((note) => {
     const sentence = sentenceOf(note, language);
     return sentence === undefined ? [] : [{ atUs: note.atUs, sentence }];
   });
   if (outUs !== undefined) events.push({ atUs: outUs, sentence: texts[language].calledOut });
-  list(
-    events
-      .sort((a, b) => a.atUs - b.atUs)
-      .map(({ atUs, sentence }) => ({
-        time: secondsOf(atUs),
-        sentence,
-        open: () => state.seek(atUs + SETTLE_US),
-        isLater: atUs > cursorUs,
-      })),
-  );
+  return events
+    .sort((a, b) => a.atUs - b.atUs)
+    .map(({ atUs, sentence }) => ({
+      time: secondsOf(atUs),
+      sentence,
+      open: () => state.seek(atUs + SETTLE_US),
+      isLater: atUs > cursorUs,
+    }));
 }
 
 async function share(): Promise<void> {
