@@ -67,5 +67,5 @@ export function factChips(facts: Headline['facts']): Html {
 
 export function commandBox(command: string): Html {
   return html`<div class="command"><code>${command}</code>
-<button class="script" data-copy="${command}">Copy</button></div>`;
+<button class="script">Copy</button></div>`;
 }

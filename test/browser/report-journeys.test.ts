@@ -238,6 +238,22 @@ describe.skipIf(chromiumPath === undefined)('a reader of a report', () => {
     expect(await page.isVisible('#goals')).toBe(true);
   });
 
+  it('is told that a command was copied only if the browser has copied it', async () => {
+    await visit('');
+    const button = page.locator('#story .command button').first();
+    const command = await page.textContent('#story .command code');
+    await page.evaluate('navigator.clipboard.writeText = async (text) => { copied = text; }; 0');
+    await button.dblclick();
+    await expect.poll(() => button.textContent()).toBe('Copied');
+    expect(await page.evaluate('copied')).toBe(command);
+    await expect.poll(() => button.textContent(), { timeout: 10_000 }).toBe('Copy');
+
+    await page.evaluate(`navigator.clipboard.writeText = () => Promise.reject(new Error('no')); 0`);
+    await button.click();
+    await expect.poll(() => button.textContent()).toBe('Selected: press Ctrl-C');
+    expect(await page.evaluate('String(getSelection()).trim()')).toBe(command);
+  });
+
   it('scrolls a wide table with the arrow keys', async () => {
     await visit('#faults', 400);
     const view = await shown();

@@ -15,6 +15,7 @@ import { PageState, type State } from './state.ts';
 
 const DRAG_MIN_PIXELS = 4;
 const ZOOM_FACTOR = 0.6;
+const COPIED_MS = 2_000;
 /** In these elements the arrow keys scroll or move something else than the timeline. */
 const WITH_OWN_ARROWS = '.scroll, .mono, pre, #matches, #messages';
 
@@ -263,32 +264,24 @@ function jumpTo(target: HTMLElement | null): void {
 }
 
 function listenToCopies(): void {
-  addEventListener('click', (event) => {
-    const button = (event.target as Element).closest<HTMLElement>('[data-copy]');
-    if (button === null) return;
-    copy(button.dataset.copy ?? '');
-    const before = button.textContent;
-    button.textContent = 'Copied';
-    setTimeout(() => {
-      button.textContent = before;
-    }, 1_200);
-  });
+  for (const button of document.querySelectorAll<HTMLElement>('.command button')) {
+    const code = button.previousElementSibling as HTMLElement;
+    button.addEventListener('click', () => void copy(code, button));
+  }
 }
 
-/**
- * Some browsers do not treat `file://` as a secure context and offer no clipboard there. Then use the old way.
- */
-function copy(text: string): void {
-  const byHand = () => {
-    const area = document.createElement('textarea');
-    area.value = text;
-    document.body.append(area);
-    area.select();
-    document.execCommand('copy');
-    area.remove();
-  };
-  if (navigator.clipboard === undefined) byHand();
-  else navigator.clipboard.writeText(text).catch(byHand);
+async function copy(code: HTMLElement, button: HTMLElement): Promise<void> {
+  try {
+    await navigator.clipboard.writeText(code.textContent);
+    button.textContent = 'Copied';
+  } catch {
+    // The browser denied access, or has no clipboard API because the report is served over plain HTTP.
+    getSelection()?.selectAllChildren(code);
+    button.textContent = 'Selected: press Ctrl-C';
+  }
+  setTimeout(() => {
+    button.textContent = 'Copy';
+  }, COPIED_MS);
 }
 
 document.documentElement.classList.add('scripted');
