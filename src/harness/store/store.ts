@@ -32,6 +32,14 @@ import { ORIGIN_FILE, originOf, reachesOutside } from './plan-origin.ts';
 import { markInUse } from './run-in-use.ts';
 import { formatHistory, parseExactLines, parseHistory } from './stored-history.ts';
 
+/** These folders of a run hold no other runs, whatever their files are called: the nodes' files, and the plan that `shrink` saves. */
+export const partsOfRun: ReadonlySet<string> = new Set([
+  'events',
+  'servers',
+  'nodes',
+  'regression',
+]);
+
 export class RunDirectory {
   readonly path: string;
 

@@ -15,7 +15,7 @@ import type { SystemTraits } from '../../harness/interfaces/traits.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
 import { upgradeChecks } from '../../harness/store/migrations/result.ts';
-import { keepEarlier, RunDirectory } from '../../harness/store/store.ts';
+import { keepEarlier, partsOfRun, RunDirectory } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
 import { damaged } from '../../harness/support/stored-format.ts';
 import {
@@ -90,9 +90,6 @@ function writeStoredReports(directory: RunDirectory, known: Known): WrittenRepor
       throw damaged(directory.file('result.json'), `kind: ${toJson(kind)} is not known`);
   }
 }
-
-/** These folders of a run hold no other runs, whatever their files are called: the nodes' files, and the plan that `shrink` saves. */
-const partsOfRun = new Set(['events', 'servers', 'nodes', 'regression']);
 
 /**
  * Writes the reports of all results in and below a directory. Returns those that are not part of another one: one for a run or

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { type Verdict, verdicts } from '../../checker/verdict.ts';
 import { RESULT_FORMAT } from '../../harness/interfaces/result.ts';
+import { partsOfRun } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
 import { parseStored } from '../../harness/support/stored-format.ts';
 
@@ -51,8 +52,6 @@ export interface StoreEntry {
  * directory.
  */
 const MAX_DEPTH = 6;
-/** Subdirectories of a run that contain no runs. `regression` has only the plan and the expected result of a regression test. */
-const inner = new Set(['events', 'servers', 'nodes', 'regression']);
 
 type Result = Readonly<Record<string, unknown>>;
 
@@ -83,7 +82,7 @@ export class Store {
     if (depth === MAX_DEPTH) return;
     for (const item of items) {
       // Links are skipped, because `latest` points to a run that is listed already.
-      if (!item.isDirectory() || (isEntry && inner.has(item.name))) continue;
+      if (!item.isDirectory() || (isEntry && partsOfRun.has(item.name))) continue;
       const below = path === '' ? item.name : `${path}/${item.name}`;
       this.#visit(below, partOf ?? (isEntry ? path : undefined), depth + 1, entries);
     }
