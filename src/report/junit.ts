@@ -10,7 +10,12 @@ import junitReportBuilder, {
 import { counted } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
 import type { CheckResult } from '../checker/verdict.ts';
-import type { FaultRecord, RunResult, Verdict } from '../harness/interfaces/result.ts';
+import {
+  type FaultRecord,
+  type RunResult,
+  requiredGoals,
+  type Verdict,
+} from '../harness/interfaces/result.ts';
 import type { PortfolioReportInput, ToleranceReportInput } from './input.ts';
 import { type PropertyVerdict, propertyVerdicts } from './property-verdicts.ts';
 
@@ -104,7 +109,7 @@ function addRun(builder: Builder, result: RunResult): void {
     else if (fault.applied === undefined) mark(testCase, 'not-exercised', text);
     else testCase.error(plainLines(text), 'fault');
   }
-  for (const goal of result.goals.filter(({ isOwed }) => isOwed)) {
+  for (const goal of requiredGoals(result)) {
     const testCase = suite
       .testCase()
       .className(className)
@@ -161,7 +166,7 @@ const ANOMALIES_LISTED_MAX = 10;
 
 function checkText(check: CheckResult): string {
   const lines = [
-    `${check.summary} (${check.looked} ${check.items})`,
+    `${check.summary} (${check.items}: ${check.looked})`,
     ...check.anomalies
       .slice(0, ANOMALIES_LISTED_MAX)
       .map(({ kind, message }) => `${kind}: ${message}`),

@@ -4,6 +4,7 @@ import { markdownTable } from 'markdown-table';
 import { counted, formatCount } from '../base/counted.ts';
 import type { NodeWord } from '../base/node-word.ts';
 import { plainLines } from '../base/plain-text.ts';
+import { sentenceCase } from '../checker/report.ts';
 import { verdicts } from '../checker/verdict.ts';
 import type { RunResult, Verdict } from '../harness/interfaces/result.ts';
 import { type FailureGroup, faultsOfGroup } from '../harness/judge/failure-groups.ts';
@@ -77,11 +78,11 @@ export function renderMarkdown(result: RunResult, word: NodeWord): string {
     `${escape(result.workload)} in ${result.world}, ${escape(subject)}, seed ${code(result.seed)}, plan ${code(result.planHash)}`,
     '',
     table(
-      ['Checker', 'Verdict', 'Looked at', 'Summary'],
+      ['Checker', 'Verdict', 'What it checked', 'Summary'],
       result.checks.map((check) => [
         escape(check.checker),
         `${signs[check.verdict]} ${verdictWord[check.verdict]}`,
-        `${formatCount(check.looked)} ${escape(String(check.items))}`,
+        `${escape(String(check.items))}: ${formatCount(check.looked)}`,
         escape(check.summary),
       ]),
     ),
@@ -90,7 +91,7 @@ export function renderMarkdown(result: RunResult, word: NodeWord): string {
   if (result.faults.length > 0) {
     parts.push(
       table(
-        ['Fault', 'Servers', 'State', 'Evidence'],
+        ['Fault', sentenceCase(`${word}s`), 'State', 'Evidence'],
         result.faults.map((fault) => [
           escape(fault.kind),
           fault.nodes.join(', '),
@@ -101,24 +102,28 @@ export function renderMarkdown(result: RunResult, word: NodeWord): string {
       '',
     );
   }
-  const absentGoals = result.goals.filter(({ count }) => count === 0);
-  const missed = [
-    ...absentGoals.filter(({ isOwed }) => isOwed),
-    ...absentGoals.filter(({ isOwed }) => !isOwed),
-  ];
-  if (missed.length > 0) {
-    parts.push(
-      `Not exercised: ${missed.map(({ name, isOwed }) => `${escape(name)}${isOwed ? ' (required)' : ''}`).join(', ')}`,
-    );
-  }
-  const absent = Object.entries(result.notInjected);
-  if (absent.length > 0) {
-    parts.push(
-      `Not injected here: ${absent.map(([name, why]) => `${escape(name)} (${escape(why)})`).join(', ')}`,
-    );
-  }
-  parts.push(commands(result.replay));
+  parts.push(...missedGoals(result), ...unavailableFaults(result), commands(result.replay));
   return bounded(`${parts.join('\n')}\n`);
+}
+
+/** Required goals come first. A violation stands without any goal, so it has no such list. */
+function missedGoals({ verdict, goals }: RunResult): string[] {
+  const missed = goals
+    .filter(({ count }) => count === 0)
+    .sort((a, b) => Number(b.isOwed) - Number(a.isOwed))
+    .map(({ name, isOwed }) => `${escape(name)}${isOwed ? ' (required)' : ''}`);
+  if (verdict === 'violation' || missed.length === 0) return [];
+  return [`Goals not reached: ${missed.join(', ')}`, ''];
+}
+
+/** Faults with the same reason share a line. */
+function unavailableFaults({ notInjected }: RunResult): string[] {
+  const byReason = Map.groupBy(Object.entries(notInjected), ([, why]) => why);
+  if (byReason.size === 0) return [];
+  const lines = Array.from(byReason, ([why, faults]) =>
+    bullet(`${faults.map(([name]) => name).join(', ')}: ${why}`),
+  );
+  return ['Faults that could not be injected:', '', ...lines];
 }
 
 /** Each list of a job is cut after this many items. */
@@ -176,8 +181,11 @@ export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
     const counts = verdicts
       .map((verdict) => [verdict, own.filter(({ result }) => result.verdict === verdict)] as const)
       .filter(([, some]) => some.length > 0)
-      .map(([verdict, some]) => `${signs[verdict]} ${formatCount(some.length)} ${verdict}`);
-    return `Runs in the world ${world}: ${counts.join(', ')}`;
+      .map(
+        ([verdict, some]) =>
+          `${signs[verdict]} ${formatCount(some.length)} × ${verdictWord[verdict]}`,
+      );
+    return `Runs in the ${world} world: ${counts.join(', ')}`;
   });
   const notes = job?.notes ?? [];
   const passed = selfCheck.filter((item) => item.passed).length;

@@ -158,7 +158,7 @@ function runTally(rows: readonly PortfolioRow[]): string {
   return verdicts
     .map((name) => [name, rows.filter(({ result }) => result.verdict === name).length] as const)
     .filter(([, count]) => count > 0)
-    .map(([name, count]) => `${formatCount(count)} ${name}`)
+    .map(([name, count]) => `${formatCount(count)} × ${name}`)
     .join(', ');
 }
 

@@ -8,7 +8,7 @@ import { counted, formatCount } from '../base/counted.ts';
 import { type NodeWord, nodeWordOf } from '../base/node-word.ts';
 import { sentenceCase } from '../checker/report.ts';
 import { factsOf } from '../harness/facts/facts.ts';
-import { hasCounted, type RunResult } from '../harness/interfaces/result.ts';
+import { hasCounted, type RunResult, requiredGoals } from '../harness/interfaces/result.ts';
 import { propertyOf } from '../harness/judge/failure-groups.ts';
 import { searchNameOf } from '../harness/judge/search.ts';
 import { isTimed } from '../harness/plan/plan.ts';
@@ -111,11 +111,10 @@ ${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables
   }
   const { result } = input;
   const { checks, faults, goals, replay } = result;
-  const verified = countVerified(result);
   const reached = goals.filter(({ count }) => count > 0).length;
   return html`${failureHeadline(input, failure, note)}${timelineSection(input, failure)}
 ${folded('All findings', findingsNote(result), whySection(input))}
-${folded('Faults', `${verified} of ${faults.length} verified`, faultsSection(result))}
+${folded('Faults', formatCount(faults.length), faultsSection(result))}
 ${folded('Checkers', formatCount(checks.length), checkersSection(result))}
 ${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(result))}
 ${folded('Operations', formatCount(countOperations(result)), operationsSection(input))}
@@ -155,16 +154,20 @@ export function runFacts(input: ReportInput): Headline['facts'] {
     totals.fail += fail;
     totals.info += info;
   }
-  const verified = countVerified(result);
-  const owed = result.goals.filter(({ isOwed }) => isOwed);
+  const verified = result.faults.filter(hasCounted).length;
+  const owed = requiredGoals(result);
   const end = endOfRun(input);
+  // These show how much a run tested. A violation stands without them: even a fault between two operations can cause it.
+  const tested: Headline['facts'] = [
+    ['faults verified', `${verified} of ${result.faults.length}`],
+    ['required goals reached', `${owed.filter(({ count }) => count > 0).length} of ${owed.length}`],
+  ];
   const work: Headline['facts'] = [
     [
       'operations',
       `${formatCount(totals.ok)} ok, ${formatCount(totals.fail)} fail, ${formatCount(totals.info)} info`,
     ],
-    ['faults verified', `${verified} of ${result.faults.length}`],
-    ['required goals reached', `${owed.filter(({ count }) => count > 0).length} of ${owed.length}`],
+    ...(result.verdict === 'violation' ? [] : tested),
   ];
   return [
     ...(isTimed(input.plan) ? work : []),
@@ -289,11 +292,4 @@ export function countOperations({ counts }: RunResult): number {
 export function footer(): Html {
   return html`<footer>Written by Umpire. This report is a single file that works offline.
 An operation with the outcome <b>ok</b> took effect, one with <b>fail</b> did not, and one with <b>info</b> may have.</footer>`;
-}
-
-/** A pass rests only on faults that overlapped operations. The cause of a violation can also be a fault between two operations. */
-function countVerified({ verdict, faults }: RunResult): number {
-  return faults.filter((fault) =>
-    verdict === 'violation' ? fault.verified !== undefined : hasCounted(fault),
-  ).length;
 }

@@ -9,7 +9,12 @@ import { type Anomaly, type CheckResult, countAnomalies } from '../checker/verdi
 import { availability } from '../harness/facts/answered.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import type { ProtocolView } from '../harness/interfaces/protocol-view.ts';
-import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
+import {
+  type FaultRecord,
+  type Goal,
+  type RunResult,
+  requiredGoals,
+} from '../harness/interfaces/result.ts';
 import { explanationOf } from '../harness/judge/failure-groups.ts';
 import { circumstancesOf } from '../harness/judge/finding-text.ts';
 import { hasGeneratedOperations } from '../harness/plan/operations.ts';
@@ -261,15 +266,16 @@ export function notInjectedList(reasons: RunResult['notInjected']): Html {
   )}</dl>`;
 }
 
-export function goalsSection(result: Pick<RunResult, 'goals'>, id = 'goals'): Html {
+export function goalsSection(result: Pick<RunResult, 'verdict' | 'goals'>, id = 'goals'): Html {
   if (result.goals.length === 0) return html``;
-  const rank = (goal: RunResult['goals'][number]) => (goal.count > 0 ? 2 : goal.isOwed ? 0 : 1);
+  const required = new Set(requiredGoals(result));
+  const rank = (goal: Goal): number => (goal.count > 0 ? 2 : required.has(goal) ? 0 : 1);
   const goals = [...result.goals].sort((a, b) => rank(a) - rank(b));
   const missed = goals.filter((goal) => goal.count === 0).length;
   const rows = goals.map((goal) => {
-    const state = goal.count > 0 ? 'reached' : goal.isOwed ? 'required, missed' : 'not seen';
+    const state = goal.count > 0 ? 'reached' : required.has(goal) ? 'required, missed' : 'not seen';
     return html`<tr class="${goal.count > 0 ? '' : 'absent'}"><th scope="row">${goal.name}</th>
-<td><span class="goal ${goal.count > 0 ? 'reached' : goal.isOwed ? 'missed' : 'unseen'}">${state}</span></td>
+<td><span class="goal ${goal.count > 0 ? 'reached' : required.has(goal) ? 'missed' : 'unseen'}">${state}</span></td>
 <td class="number">${formatCount(goal.count)}</td></tr>`;
   });
   return html`<section id="${id}"><h2>Goals</h2><p>${

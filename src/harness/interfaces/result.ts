@@ -58,6 +58,11 @@ export function whyNotCounted(fault: FaultRecord): string | undefined {
 
 export const hasCounted = (fault: FaultRecord): boolean => whyNotCounted(fault) === undefined;
 
+/** Required goals keep a run that tested nothing from passing. A violation needs none, and may have ended the run before it reached them. */
+export function requiredGoals({ verdict, goals }: Pick<RunResult, 'verdict' | 'goals'>): Goal[] {
+  return verdict === 'violation' ? [] : goals.filter(({ isOwed }) => isOwed);
+}
+
 export interface Goal {
   readonly name: string;
   readonly isOwed: boolean;

@@ -14,15 +14,19 @@ describe('report page', () => {
     expect(still).toContain('acknowledged-write-lost');
     expect(still).toContain('not verified');
     expect(still).toContain('libfaketime is not installed');
-    expect(still).toContain('required, missed');
   });
 
-  it('counts a fault between two operations as verified in a violation', () => {
+  it('does not measure a violation by the faults and goals that a pass requires', () => {
     const input = sampleRun({ operations: 40 });
-    const fault = input.result.faults.find(({ verified }) => verified !== undefined);
-    const faults = [{ ...fault, overlappedOperations: 0 }];
-    const page = renderReport({ ...input, result: { ...input.result, faults } });
-    expect(page).toContain('1 of 1 verified');
+    const page = renderReport(input);
+    expect(page).not.toMatch(/\d+ of \d+ verified|faults verified|required goals|required, missed/);
+    const missed = renderReport({
+      ...input,
+      result: { ...input.result, verdict: 'not-exercised' },
+    });
+    for (const text of ['faults verified', 'required goals reached', 'required, missed']) {
+      expect(missed).toContain(text);
+    }
   });
 
   it('shows zxids only for a system that has them', () => {

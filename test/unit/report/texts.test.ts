@@ -28,7 +28,7 @@ describe('JUnit', () => {
   });
 
   it('fails checkers without a pass, unverified faults and missed owed goals', () => {
-    const xml = renderJunit([sampleRun({ operations: 40 }).result]);
+    const xml = renderJunit([{ ...sampleRun({ operations: 40 }).result, verdict: 'unknown' }]);
     expect(xml).toContain('type="violation"');
     expect(xml).toContain('type="unknown"');
     expect(xml).toMatch(/fault f3 clock-bump[\s\S]*not verified/);
@@ -143,12 +143,29 @@ describe('JUnit of a tolerance', () => {
 });
 
 describe('Markdown', () => {
-  it('says what broke, what was not exercised and how to run it again', () => {
+  it('says what broke and how to run it again', () => {
     const { result } = sampleRun({ operations: 40 });
     const text = renderMarkdown(result, 'server');
     expect(text).toContain('## ❌ Violation');
-    expect(text).toContain('Not exercised: fault clock-bump verified and overlapped (required)');
     expect(text).toContain(result.replay[0]);
+  });
+
+  it('lists missed goals, unless the run found a violation without them', () => {
+    const { result } = sampleRun({ operations: 40 });
+    const goal = 'fault clock-bump verified and overlapped';
+    const missed = { ...result, verdict: 'not-exercised' };
+    expect(renderMarkdown(missed, 'server')).toContain(`Goals not reached: ${goal} (required)`);
+    expect(renderJunit([missed])).toContain(`goal ${goal}`);
+    expect(renderMarkdown(result, 'server')).not.toContain(goal);
+    expect(renderJunit([result])).not.toContain(goal);
+  });
+
+  it('gives each reason for unavailable faults once, and calls the nodes by their word', () => {
+    const { result } = sampleRun({ operations: 40 });
+    const notInjected = { 'disk-full': 'no FUSE', members: 'one node', 'slow-disk': 'no FUSE' };
+    const text = renderMarkdown({ ...result, notInjected }, 'node');
+    expect(text).toContain('* disk-full, slow-disk: no FUSE\n* members: one node\n');
+    expect(text).toContain('| Fault | Nodes |');
   });
 
   it('escapes what would be markup', () => {
