@@ -34,7 +34,8 @@ export function sizeOf({ clients, faults, behaviour, search }: Plan, result?: Ru
     planned === 0
       ? 'no generated operations'
       : counted(Math.min(planned, ended ?? planned), 'operation');
-  return `${counted(injected, 'fault')} and ${operations}`;
+  // A run can fail before its first fault, and a shrunk plan may need none.
+  return injected === 0 ? operations : `${counted(injected, 'fault')} and ${operations}`;
 }
 
 /** `isInterrupted`: by the user, and not by the budget. */

@@ -68,7 +68,8 @@ async function withShrunkRun(
     queries.length === 0
       ? 'the `needs` line describes'
       : 'the `needs` and `queries` lines describe';
-  const instead = `${rows} the shrunk run, which fails with: ${saved.sentence}`;
+  const how = saved.sentence === result.sentence ? 'in the same way' : `with: ${saved.sentence}`;
+  const instead = `${rows} the shrunk run, which fails ${how}`;
   const overlaps = faultsReasonOf(violationsIn(result.checks), recording, word);
   return {
     ...summary,
