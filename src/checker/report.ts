@@ -85,9 +85,14 @@ export class Findings {
       case 'not-exercised':
         return `there were no ${items} to check`;
       default:
-        return `${good} (${this.looked} ${items})`;
+        return `${good} (${describeLooked(this.looked, items)})`;
     }
   }
+}
+
+/** `items` is a plural phrase without a regular singular, such as `history entries`. A single item is therefore written as `nodes: 1`. */
+export function describeLooked(looked: number, items: string): string {
+  return looked === 1 ? `${items}: 1` : `${looked} ${items}`;
 }
 
 /** A command prints so many anomalies at most. */

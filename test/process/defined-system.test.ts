@@ -230,7 +230,7 @@ describe('a mistake is a harness error that names it:', () => {
     ],
     'a role that is never reported': [
       registerOn({ role: () => new Promise(() => {}) }),
-      /1 not-serving \(no answer within 2000 ms\)/,
+      /1 not-serving \(no response within 2000 ms\)/,
       impatient,
     ],
     'a role that does not exist': [

@@ -73,7 +73,7 @@ describe('a test of a node', () => {
     [
       'the value is another',
       "return { type: 'echo_ok', echo: 1 }",
-      /n\d answered echo "Please .* with 1 at/,
+      /n\d replied to echo "Please .* with 1 at/,
     ],
   ])('names the reply if %s', async (name, answer, sentence) => {
     const result = await testOf(nodeThat(name.replaceAll(' ', '-'), answer));

@@ -1,7 +1,9 @@
 /** Judges the operations of each key separately, and merges the results. Jepsen: independent/checker. */
 
+import { counted } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import { isRecord } from '../models/forms.ts';
+import { describeLooked } from '../report.ts';
 import { anomalyCounts, type CheckResult, mergeVerdicts } from '../verdict.ts';
 import { withLabel } from '../wording.ts';
 
@@ -66,9 +68,9 @@ function merged(results: readonly CheckResult[]): CheckResult {
       verdict === 'pass'
         ? first.summary.replace(
             /\([^(]*\)$/,
-            `(${looked} ${first.items} in ${results.length} keys)`,
+            `(${describeLooked(looked, first.items)} in ${counted(results.length, 'key')})`,
           )
-        : `${first.summary} (${worst.length} of ${results.length} keys)`,
+        : `${first.summary} (${worst.length} of ${counted(results.length, 'key')})`,
     anomalies: anomalies.slice(0, MOST_ANOMALIES),
     ...(hasKinds && { kinds: totalOf(results.map(anomalyCounts)) as Record<string, number> }),
     ...(findings === undefined ? {} : { findings: findings as Record<string, number> }),

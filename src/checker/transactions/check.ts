@@ -5,7 +5,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import { formatCount } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import type { History } from '../history/columns.ts';
 import {
   type Budget,
@@ -147,7 +147,7 @@ function judge(
     return { ...about, verdict: 'valid', anomalies: [], events };
   } catch (thrown) {
     if (!(thrown instanceof SearchStopped)) throw thrown;
-    const why = `the search was stopped (${thrown.cause}) after ${formatCount(meter.steps)} steps`;
+    const why = `the search was stopped (${thrown.cause}) after ${counted(meter.steps, 'step')}`;
     return { ...about, verdict: 'unknown', anomalies: [], why };
   }
 }

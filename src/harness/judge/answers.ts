@@ -202,7 +202,7 @@ export function checkAnswers(
     findings.add({
       kind,
       ...inClauses(
-        `none of ${some.length} ${what} was answered from ${formatTime(time)} to ${formatTime(phase.until)}`,
+        `none of ${some.length} ${what} got a response from ${formatTime(time)} to ${formatTime(phase.until)}`,
         `, though ${who} served without a fault`,
       ),
       entries: some.map(({ invoke }) => invoke.index).slice(0, 20),
@@ -240,6 +240,7 @@ export function checkAnswers(
     );
   }
   const result = findings.result('answers', 'operations after the heal', '');
-  const summary = result.anomalies[0]?.message ?? 'everything was answered again after the heal';
+  const summary =
+    result.anomalies[0]?.message ?? 'operations got responses again after the last heal';
   return [{ ...result, summary }];
 }

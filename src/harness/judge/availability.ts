@@ -143,7 +143,7 @@ export function checkServersLived(
     summary:
       anomalies.length === 0
         ? summaryOfPass(recording, word)
-        : `${anomalies.length} times a ${word} exited without being killed`,
+        : `${counted(anomalies.length, 'time')} a ${word} exited without being killed`,
     anomalies,
     ...(ends === 0 ? {} : { excused: { 'ends after a fault of the disk': ends } }),
   };

@@ -332,7 +332,7 @@ export function operationText({ invoke, completion }: Operation, word: NodeWord)
   const outcome = completion?.type === 'info' ? 'outcome unknown' : completion?.type;
   const end =
     completion === undefined
-      ? 'never answered'
+      ? 'no response'
       : `${outcome}${error}${by} at ${formatTime(completion.time)}`;
   return `${clientOf(invoke)}: ${call}${answer}, ${end}`;
 }

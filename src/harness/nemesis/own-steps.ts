@@ -54,7 +54,7 @@ export function verifyStep(
 ): Task<string[]> {
   const { timeoutMs = STEP_TIMEOUT_MS } = steps;
   const when = `${timeoutMs} ms after ${after}()`;
-  let failure = `verify() had not answered ${when}`;
+  let failure = `verify() had not returned ${when}`;
   function* ask(): Task<string[]> {
     for (;;) {
       try {

@@ -95,7 +95,7 @@ export function refusalSteps(
       if ((steps.isMissed === true && isOpen) || commands?.trial === undefined) return isOpen;
       const refusal = yield* operate(async (own) => await own.trial?.());
       if (refusal !== undefined && commands.catch === undefined)
-        steps.evidence = `${name} answers: ${refusal}`;
+        steps.evidence = `${name} responds: ${refusal}`;
       return refusal !== undefined;
     },
   };

@@ -310,7 +310,7 @@ function slowSteps(
   };
   const limitMs = isCut ? SILENCE_MS : tripMs + 2 * SILENCE_MS;
   return whenUsed(scene, victims, false, {
-    evidence: `${name} ${isCut ? 'does not answer' : `takes ${tripMs} ms to answer`} through the link of node ${victims.join(', ')}`,
+    evidence: `${name} ${isCut ? 'does not respond' : `takes ${tripMs} ms to respond`} through the link of node ${victims.join(', ')}`,
     start: () => setAll(true),
     heal: () => setAll(false),
     *verify() {
@@ -358,7 +358,7 @@ function stopSteps(scene: Scene, change: ServiceChange): FaultSteps {
 function pauseSteps(scene: Scene): FaultSteps {
   const { name, service, nodes } = scene;
   return whenUsed(scene, nodes, true, {
-    evidence: `${name} stands still`,
+    evidence: `${name} is paused`,
     start: () => changed(service, { action: 'pause' }),
     heal: () => changed(service, { action: 'resume' }),
     verify: () => until((done) => service.isPaused(done)),

@@ -49,7 +49,7 @@ function* closeAll(run: Run, runners: readonly ClientRunner[]): Task {
     if (isAnswered || !isRequired) return;
     run.noteUnavailable(
       'final',
-      `the last request of client ${runner.id}, to end its session, was not answered within ${timeoutMs} ms after the heal`,
+      `the last request of client ${runner.id}, to end its session, got no response within ${timeoutMs} ms after the heal`,
     );
   }
   yield* all(runners.map(close));

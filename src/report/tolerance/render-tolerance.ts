@@ -24,10 +24,10 @@ export function renderToleranceReport(input: ToleranceReportInput): string {
     body: html`${headline({ verdict, sentence, facts })}
 ${failures.length === 0 ? '' : html`<section><h2>Failures</h2>${triageList(failures)}</section>`}
 <section id="tolerance"><h2>How many servers can fail?</h2>
-<p>A square is a number of crashed servers: <b>served</b> means that a client wrote, was acknowledged and read
-it back; <b>refused</b> that every living server kept answering that it is not serving, and that the same
-client was served before and again after the heal. The line is where service ends. 2n − 1 servers and 2n
-share a band, and the same line: the even one gains nothing.</p>
+<p>Each square is a number of crashed servers. <b>Served</b> means that a client wrote a value and read it back.
+<b>Refused</b> means that every running server kept responding that it was not serving, although the same client was served before
+the fault and after the heal. The line shows the number of crashes at which the cluster stops serving. Clusters of 2n − 1 and 2n
+servers share a band and have the same line, so the extra server adds no fault tolerance.</p>
 ${staircases(tables)}${cutPictures(tables)}</section>
 ${reasons.length === 0 ? '' : html`<section id="why"><h2>Why</h2><ul class="reasons">${reasons.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}
 <section id="checkers"><h2>Compared with the model</h2><div class="scroll"><table><thead><tr><th>World</th>

@@ -48,7 +48,7 @@ export class Session {
     const parser = new StreamParser(this.#replies());
     const socket = connect({ host, port, noDelay: true });
     this.#socket = socket.on('data', (chunk: Buffer) => parser.push(chunk));
-    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${ANSWER_MS} ms`)));
+    socket.on('timeout', () => socket.destroy(new Error(`no response within ${ANSWER_MS} ms`)));
     this.#closed = new Promise((_, failed) => {
       const why = (): string | undefined => this.#error && errorField(this.#error, 'M');
       socket.on('error', failed);

@@ -38,7 +38,7 @@ export function redisCommands(requirepass?: string | number): {
   const ask = async (at: HostAndPort, ...commands: readonly string[]): Promise<string[]> => {
     const all = [...authOf(at, requirepass), ...commands, 'QUIT', ''];
     const answer = await askText(at.host, at.port, all.join('\r\n'), SILENCE_MS);
-    if (!answer.endsWith('+OK\r\n')) throw new Error('it does not answer');
+    if (!answer.endsWith('+OK\r\n')) throw new Error('it does not respond');
     return answer.split(/\r?\n/);
   };
   const run = async (at: HostAndPort, ...commands: readonly string[]): Promise<string[]> => {

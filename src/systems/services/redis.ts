@@ -160,7 +160,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
       const commands = [...authOf(at, settings.requirepass), 'PING', 'QUIT', ''];
       const answer = await askText(at.host, at.port, commands.join('\r\n'));
       if (!/^(\+PONG|-NOAUTH)/m.test(answer))
-        throw new Error(answer.trim() || 'it does not answer');
+        throw new Error(answer.trim() || 'it does not respond');
     },
   });
 }

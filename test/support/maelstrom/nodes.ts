@@ -152,7 +152,7 @@ export const pairs: readonly Pair[] = [
     right: gossiping(asValue),
     wrong: gossiping(asValue, false),
     sentence:
-      /^Acknowledged write lost: n\d does not have \d+ in its last read, at [\s\S]*though n\d had answered add/,
+      /^Acknowledged write lost: n\d does not have \d+ in its last read, at [\s\S]*though n\d had acknowledged add/,
   },
   {
     workload: 'g-counter',

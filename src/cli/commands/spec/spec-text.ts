@@ -11,7 +11,7 @@ import type { Violation } from '../../../../spec/kernel/explore.ts';
 import type { Spec } from '../../../../spec/kernel/model.ts';
 import { type Model, mutate, type ScopeRecord } from '../../../../spec/kernel/model.ts';
 import type { Trace } from '../../../../spec/kernel/trace.ts';
-import { formatCount } from '../../../base/counted.ts';
+import { counted, formatCount } from '../../../base/counted.ts';
 
 export const showScope = (scope: ScopeRecord): string =>
   Object.entries(scope)
@@ -23,7 +23,7 @@ export function renderViolation(spec: Spec<object>, violation: Violation, head: 
   const reason = violation.detail === undefined ? '' : `: ${violation.detail}`;
   const steps = violation.trace.steps.length;
   return [
-    `  ${head} ${violation.property}${reason} (${steps} steps)`,
+    `  ${head} ${violation.property}${reason} (${counted(steps, 'step')})`,
     ...indent(renderTrace(spec, violation.trace)),
   ];
 }
@@ -56,7 +56,7 @@ function renderFindings(model: Model, run: RunResult): string[] {
       renderViolation(spec, violation, 'refuted as it must be:'),
     ),
     ...[...run.witnesses].map(
-      ([name, { steps }]) => `    seen: ${name} (after ${steps.length} steps)`,
+      ([name, { steps }]) => `    seen: ${name} (after ${counted(steps.length, 'step')})`,
     ),
   ];
 }

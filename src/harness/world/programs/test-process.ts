@@ -37,7 +37,7 @@ export function ask<T>(
     limit.cancel();
   };
   const limit = queue.after(withinMs * 1000, () =>
-    answer({ error: `no answer within ${withinMs} ms` }),
+    answer({ error: `no response within ${withinMs} ms` }),
   );
   guest.post(() => {
     Promise.resolve()

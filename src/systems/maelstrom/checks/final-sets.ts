@@ -43,7 +43,7 @@ function loss(add: string, read: Operation, missing: readonly Operation[], all: 
     kind: 'element-missing-at-end',
     ...inClauses(
       `${reader} does not have ${shownValue(first.invoke.value)} in its last read, at ${formatTime(readAt ?? 0)}`,
-      `, though ${source} had answered ${add} at ${formatTime(addedAt ?? 0)}`,
+      `, though ${source} had acknowledged ${add} at ${formatTime(addedAt ?? 0)}`,
       `${more} (${formatCount(missing.length)} of ${formatCount(all)} elements)`,
     ),
     entries: [first, read].flatMap(({ invoke, completion }) => [

@@ -96,7 +96,7 @@ export class Node {
     const reply = yield (resume) => {
       const timeout = this.#world.schedule(timeoutMs, () => {
         this.#requests.delete(id);
-        resume({ error: new RpcError(0, `${dest} did not answer ${body.type}`) });
+        resume({ error: new RpcError(0, `${dest} did not reply to ${body.type}`) });
       });
       this.#requests.set(id, (answer) => {
         timeout.cancel();

@@ -16,7 +16,7 @@ const sameValue = judging('echo', 'a node sends back what it was sent', (operati
     findings.add({
       kind: 'other-value',
       message:
-        `${nodeName(node, plan.workloadParams)} answered echo ${shownValue(invoke.value)} with ${shownValue(value)} ` +
+        `${nodeName(node, plan.workloadParams)} replied to echo ${shownValue(invoke.value)} with ${shownValue(value)} ` +
         `at ${formatTime(time)}`,
       entries: [invoke.index, completion.index],
       time,

@@ -65,7 +65,7 @@ test('what breaks only the order of a session or real time is valid without it',
 test('a budget that runs out is unknown', () => {
   const history = readHistory(readFileSync(join(folder, 'txn-long-fork.ndjson'), 'utf8'));
   const { verdict, why } = checkRwRegister(history, { budget: { maxSteps: 1 } });
-  expect([verdict, why]).toEqual(['unknown', 'the search was stopped (steps) after 1 steps']);
+  expect([verdict, why]).toEqual(['unknown', 'the search was stopped (steps) after 1 step']);
 });
 
 test('the clock is asked within one step, which may look at every write of a value for every read', () => {
@@ -83,5 +83,5 @@ test('the clock is asked within one step, which may look at every write of a val
   const options = { level: 'snapshot-isolation', budget } as const;
   const { verdict, why } = checkRwRegister(historyOf([...invoked, ...answered]), options);
   expect(verdict).toBe('unknown');
-  expect(why).toContain('deadline) after 1 steps');
+  expect(why).toContain('deadline) after 1 step');
 });

@@ -105,7 +105,7 @@ test.each<[Partial<FaultDefinition>, string]>([
   [{ verify: broken }, 'verify() still failed 2000 ms after start(): no such port'],
   [{ start: never }, 'start() did not finish within 2000 ms'],
   [{ heal: never }, 'heal() did not finish within 2000 ms'],
-  [{ verify: never }, 'verify() had not answered'],
+  [{ verify: never }, 'verify() had not returned'],
   [{ verify: () => 'yes' as never }, 'must return true or false'],
   [{ start: ({ node, startNode }) => startNode(node) }, 'has not stopped server'],
   [{ start: ({ stopNode }) => stopNode(1 as never) }, '1 is not a node'],

@@ -92,7 +92,7 @@ describe('after the heal', () => {
   test('each kind of operation is answered again', () => {
     const unanswered = [...write(1100, 'fail', 'NotConnected'), ...write(2500, 'info', 'timeout')];
     expect(checked(...unanswered, phase(4000, 'final'))?.anomalies[0]?.message).toMatch(
-      /^none of 2 write operations was answered from 1\.100 s to 4\.000 s/,
+      /^none of 2 write operations got a response from 1\.100 s to 4\.000 s/,
     );
     const answered = write(3000, 'fail', 'BadVersion', 2);
     expect(checked(...unanswered, ...answered, phase(4000, 'final'))?.verdict).toBe('pass');
@@ -105,7 +105,7 @@ describe('after the heal', () => {
     const other = of(2, write(3000, 'fail', 'BadVersion', 2));
     const check = (...lines: readonly Line[]) => checked(...lines, ...other, phase(4000, 'final'));
     expect(check(...of(1, unanswered))?.anomalies).toMatchObject([
-      { kind: 'client-without-answers', message: expect.stringContaining('of client 1 was') },
+      { kind: 'client-without-answers', message: expect.stringContaining('of client 1 got') },
     ]);
     expect(check(...of(1, unanswered.slice(0, 2)))?.verdict).toBe('pass');
     expect(check(...of(2, unanswered))?.verdict).toBe('pass');

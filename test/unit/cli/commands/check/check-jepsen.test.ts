@@ -40,7 +40,7 @@ const counter = (read: number): readonly string[] => [
 test('a counter passes, or the read that is wrong is named', async () => {
   const passed = await check(counter(-1), '--model', 'pn-counter');
   expect(passed.exitCode).toBe(0);
-  expect(passed.text).toBe('pass: Every final read is a possible sum (1 final reads)\n');
+  expect(passed.text).toBe('pass: Every final read is a possible sum (final reads: 1)\n');
   const failed = await check(counter(3), '--model', 'pn-counter');
   expect(failed.exitCode).toBe(1);
   expect(failed.text).toBe(
@@ -86,7 +86,7 @@ test('a log in the form of Maelstrom', async () => {
     `{:process 1, :type :ok, :f :poll, :value [[:poll {"k" [[${offset} 5]]}]], :time 6000000}`,
   ];
   const passed = await check(events(0), '--model', 'kafka', '--options', '{"isReadToEnd": true}');
-  expect(passed.text).toBe('pass: Every log has one order and lost nothing (1 polled records)\n');
+  expect(passed.text).toBe('pass: Every log has one order and lost nothing (polled records: 1)\n');
   const failed = await check(events(1), '--model', 'kafka');
   expect(failed.exitCode).toBe(1);
   expect(failed.text).toContain(
