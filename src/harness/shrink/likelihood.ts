@@ -10,6 +10,7 @@ import type { Plan } from '../plan/plan.ts';
 import { describeCertainty } from './certainty.ts';
 
 const ROUNDS_MAX = 10;
+const NAMED_MAX = 3;
 /** A fault makes a clear difference if so many more runs fail with it than without it. */
 export const CLEAR_DIFFERENCE = 3;
 
@@ -45,7 +46,10 @@ export function needOf(fault: FaultRecord, { likelihood, checks }: Explained): s
   if (likelihood === undefined || share === undefined) return undefined;
   if (likelihood.plan.failed - share.failed >= CLEAR_DIFFERENCE)
     return share.failed === 0 ? 'is needed' : 'helps';
-  const isLate = fault.requested > (violationsIn(checks)[0]?.anomaly?.time ?? Infinity);
+  const [first] = violationsIn(checks);
+  // The time of a loss is that of the acknowledged write, so the fault that destroys the write comes later.
+  const shownAt = first?.check.loss === undefined ? first?.anomaly?.time : undefined;
+  const isLate = fault.requested > (shownAt ?? Infinity);
   return share.failed === 0 && !isLate ? 'may be needed' : undefined;
 }
 
@@ -80,13 +84,21 @@ export function describeLikelihood(result: Explained, word: NodeWord): readonly 
       Object.keys(likelihood.without).length <= 1 &&
       faults.every(({ id }) => id in likelihood.without));
   const none = isFree ? 'no fault is needed' : 'no single fault was found to be needed';
+  const isUnexplained = needs.length === 0 && !isFree;
   return [
     ...needs,
     needs.length === 0
       ? `${none}: ${usual}`
       : `with ${faults.length === 1 ? 'it' : 'all faults'}, ${usual}`,
+    ...(isUnexplained ? [remainingFaults(faults, word)] : []),
     ...(certainty === undefined ? [] : [describeCertainty(certainty, faults)]),
   ];
+}
+
+function remainingFaults(faults: readonly FaultRecord[], word: NodeWord): string {
+  const named = faults.slice(0, NAMED_MAX).map((fault) => nameOf(fault, word));
+  const more = faults.length - named.length;
+  return `the shrunk run has ${named.join('; ')}${more === 0 ? '' : `; and ${more} more`}`;
 }
 
 /** `kill of server 2 at 3.210 s` */

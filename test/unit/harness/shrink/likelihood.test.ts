@@ -40,7 +40,15 @@ test('reruns that never fail are no evidence for a fault, least of all one after
   const checks = [{ checker: 'some', verdict: 'violation', summary: '', anomalies }];
   expect(describeLikelihood({ ...resultOf(0, 0), checks }, 'server')).toEqual([
     `no single fault was found to be needed: ${usual}`,
+    'the shrunk run has kill of server 2 at 3.210 s',
   ]);
+});
+
+test('a fault after an acknowledged write may be needed to lose that write', () => {
+  const anomalies = [{ kind: 'lost', message: 'it is lost', entries: [], time: 3e9 }];
+  const loss = { lost: 1, acknowledged: 1, entries: [] };
+  const checks = [{ checker: 'some', verdict: 'violation', summary: '', anomalies, loss }];
+  expect(neededFaults({ ...resultOf(0, 0), checks })).toEqual([kill]);
 });
 
 test('a violation is not certain before the fault that makes it so', () => {
