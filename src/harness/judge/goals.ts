@@ -89,7 +89,9 @@ function faultGoals(workload: Runnable, { faults }: Recording, evidence: Evidenc
     const isServiceUsed = usedServices.has(kind?.service);
     const miss = { kind, wasIdle: why !== undefined, isServiceUsed };
     const isOwed = mustCount(miss, workload, plan);
-    return { name: goal, isOwed, count, ...(why !== undefined && { detail: why }) };
+    const verified = faults.find((one) => one.kind === name && one.verified !== undefined);
+    const detail = why ?? (verified && whyNotCounted(verified));
+    return { name: goal, isOwed, count, ...(detail !== undefined && { detail }) };
   });
 }
 

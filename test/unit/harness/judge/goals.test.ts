@@ -55,6 +55,19 @@ test('a pass names what one of several services did not get', () => {
   expect(notes).toMatch(/^queue-sigterm did not overlap any operation/m);
 });
 
+test('the goal of a fault that overlapped no operation says so', () => {
+  const system = defineSystem({ name: 'a', ports: { a: 1 }, program() {}, open() {} });
+  const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
+  const faults = [{ ...faultOf('kill', [1]), overlappedOperations: 0, params: {} }];
+  const evidence = { plan: { ...plan, clients: [], final: {}, faults }, history: [], faults };
+  expect(goalsOf(workload, { history: [], faults }, evidence)).toContainEqual({
+    name: 'fault kill verified and met operations',
+    isOwed: true,
+    count: 0,
+    detail: 'it did not overlap any operation',
+  });
+});
+
 test('a fault that cannot apply to a service is left out, unless no fault has met that service', () => {
   const system = defineSystem({
     name: 'a',
