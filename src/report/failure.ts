@@ -1,11 +1,13 @@
 /** The violation that the headline of a run names: when it showed, the faults that met it, and sentences about it. */
 
-import { nodeWordOf } from '../base/node-word.ts';
+import { counted } from '../base/counted.ts';
+import { type NodeWord, nodeWordOf } from '../base/node-word.ts';
 import { violationsIn } from '../checker/findings.ts';
 import { sentenceCase } from '../checker/report.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import { hasTag } from '../harness/interfaces/fault-kind.ts';
+import type { RunResult } from '../harness/interfaces/result.ts';
 import { circumstancesOf, type Headline, headlineOf } from '../harness/judge/finding-text.ts';
 import { type Scene, sceneOf } from '../harness/judge/scene.ts';
 import { faultKinds } from '../harness/nemesis/faults.ts';
@@ -46,6 +48,15 @@ export function cutOf({ faults, from }: Failure, nodes: number): PayloadCut | nu
     (node) => !cut.nodes.includes(node),
   );
   return { sides: [cut.nodes, others], from: cut.applied, to: cut.healed ?? null };
+}
+
+export const SHRUNK_REPORT = 'shrunk/report.html';
+
+/** Continues a sentence that begins with a link to the shrunk run. */
+export function describeShrunkRun(shrunk: RunResult, word: NodeWord): string {
+  const [needs] = describeLikelihood(shrunk, word);
+  const size = `shows the same violation with ${counted(shrunk.faults.length, 'fault')}`;
+  return needs === undefined ? `${size}.` : `${size}. In that run, ${needs}.`;
 }
 
 /** Sentences: the needed faults, the faults that met it, what clients saw, and the broken promise. */

@@ -23,6 +23,8 @@ export interface ReportInput {
   readonly messageTrace?: Recording['messageTrace'];
   readonly output?: Recording['output'];
   readonly logRecords?: Recording['logRecords'];
+  /** The result in the run's folder `shrunk`, if the run was shrunk by the command that started it. */
+  readonly shrunk?: RunResult;
 }
 
 /** One line of a portfolio. */

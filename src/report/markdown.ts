@@ -10,6 +10,7 @@ import type { RunResult, Verdict } from '../harness/interfaces/result.ts';
 import { type FailureGroup, faultsOfGroup } from '../harness/judge/failure-groups.ts';
 import { searchNameOf } from '../harness/judge/search.ts';
 import { describeLikelihood } from '../harness/shrink/likelihood.ts';
+import { describeShrunkRun, SHRUNK_REPORT } from './failure.ts';
 import type { PortfolioReportInput } from './input.ts';
 import { missingStep } from './junit.ts';
 import { verdictTitle, verdictWord } from './verdict-badge.ts';
@@ -66,8 +67,13 @@ function bullet(text: string): string {
     : `* ${escape(text)}`;
 }
 
-export function renderMarkdown(result: RunResult, word: NodeWord): string {
+export function renderMarkdown(result: RunResult, word: NodeWord, shrunk?: RunResult): string {
   const parts = [title(result.verdict, result.sentence, verdictTitle(result))];
+  if (shrunk !== undefined)
+    parts.push(
+      `The shrunk run (\`${SHRUNK_REPORT}\`) ${escape(describeShrunkRun(shrunk, word))}`,
+      '',
+    );
   const others = result.reasons.filter((reason) => !result.sentence.endsWith(reason));
   const reasons = [...others, ...describeLikelihood(result, word)];
   if (reasons.length > 0) parts.push(reasons.map(bullet).join('\n'), '');

@@ -14,7 +14,7 @@ import { searchNameOf } from '../harness/judge/search.ts';
 import { isTimed } from '../harness/plan/plan.ts';
 import { buildPayload } from './build-payload.ts';
 import { debugCommandOf, sourceLines } from './debugging.ts';
-import { type Failure, failureOf, reasonsOf } from './failure.ts';
+import { describeShrunkRun, type Failure, failureOf, reasonsOf, SHRUNK_REPORT } from './failure.ts';
 import { formatDuration, formatTime } from './format.ts';
 import { Html, html, scriptJson } from './html.ts';
 import type { ReportInput } from './input.ts';
@@ -105,7 +105,7 @@ export function runBody(input: ReportInput, note = html``): Html {
   const failure = failureOf(input);
   if (!isTimed(input.plan) && failure !== undefined)
     return html`${failureHeadline(input, failure, note)}${timelineSection(input)}${folded('All findings', '', whySection(input))}
-${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables(input)}</div>`)}`;
+${folded('Checkers, commands and plan', `seed ${input.result.seed}`, html`<div>${runTables(input)}</div>`)}`;
   if (failure === undefined) {
     return html`${headline({ ...input.result, facts: runFacts(input) })}${sourceLines(input.result)}${runSections(input)}`;
   }
@@ -119,7 +119,7 @@ ${folded('Checkers', formatCount(checks.length), checkersSection(result))}
 ${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(result))}
 ${folded('Operations', formatCount(countOperations(result)), operationsSection(input))}
 ${folded('Run it again', counted(replay.length, 'command'), replaySection(replay))}
-${folded('Seed, plan and environment', result.seed, environmentSection(input), runFacts(input))}`;
+${folded('Seed, plan and environment', `seed ${result.seed}`, environmentSection(input), runFacts(input))}`;
 }
 
 function failureHeadline(input: ReportInput, failure: Failure, note: Html): Html {
@@ -131,8 +131,13 @@ function failureHeadline(input: ReportInput, failure: Failure, note: Html): Html
 ${isPlanted ? html`<span title="${plantedMeaning}">${plantedBugs.join(', ')}</span>` : ''}${note}</p>
 <h1>${propertySentence(propertyOf(result), failure.statement)}</h1>
 ${failure.detail === '' ? '' : html`<p id="detail">${sentenceCase(failure.detail)}</p>`}
-<ul id="reasons">${reasonsOf(input).map((reason) => html`<li>${reason}</li>`)}</ul>
+<ul id="reasons">${shrunkItem(input)}${reasonsOf(input).map((reason) => html`<li>${reason}</li>`)}</ul>
 ${sourceLines(result)}${[result.replay.slice(0, 1), debugCommandOf(input) ?? []].flat().map(commandBox)}</div>`;
+}
+
+function shrunkItem({ plan, shrunk }: ReportInput): Html {
+  if (shrunk === undefined) return html``;
+  return html`<li><a href="${SHRUNK_REPORT}">The shrunk run</a> ${describeShrunkRun(shrunk, nodeWordOf(plan))}</li>`;
 }
 
 export function folded(

@@ -23,8 +23,8 @@ function write(
 }
 
 export function writeRunReports(directory: string, input: ReportInput): string {
-  const { plan, result } = input;
-  const summary = renderMarkdown(result, nodeWordOf(plan));
+  const { plan, result, shrunk } = input;
+  const summary = renderMarkdown(result, nodeWordOf(plan), shrunk);
   return write(directory, renderReport(input), renderJunit([result]), summary);
 }
 

@@ -2,7 +2,6 @@
 
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { commandLine } from '../../build/installation.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { ProtocolView } from '../../harness/interfaces/protocol-view.ts';
@@ -106,7 +105,7 @@ export function writeAllReports(given: string, known: Known = {}): WrittenReport
   throw new HarnessError(
     'run-missing',
     `${path} ${stats === undefined ? 'does not exist' : 'holds no result.json'}`,
-    `name the directory of a finished run or job; ${commandLine('run')} makes a first run`,
+    `name the directory of a finished run or job, such as store/latest`,
   );
 }
 

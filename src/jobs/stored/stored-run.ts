@@ -160,7 +160,7 @@ export function locateRun(given: string): {
     throw new HarnessError(
       'run-missing',
       `${path} does not exist`,
-      `name a run directory or a plan.json; ${commandLine('run')} makes a first run`,
+      'name a run directory, such as store/latest, or a plan.json. If the run is from CI, download its results first',
     );
   }
   if (statSync(path).isFile()) {
@@ -228,7 +228,9 @@ export function loadRun(path: string): StoredRun {
 /** `judged` has the result. It is another directory if the run was checked again. */
 export function readReportInput(run: RunDirectory, judged: RunDirectory = run): ReportInput {
   const [result, plan] = [judged.readResult(), readShownPlan(run.file('plan.json'))];
-  return reportInput(plan, result, readShown(run, plan, result, readMetadata(run)));
+  const input = reportInput(plan, result, readShown(run, plan, result, readMetadata(run)));
+  const shrunk = new RunDirectory(judged.file('shrunk'));
+  return existsSync(shrunk.file('result.json')) ? { ...input, shrunk: shrunk.readResult() } : input;
 }
 
 function readShown(

@@ -9,11 +9,13 @@ import { withNamedFaults } from '../../harness/nemesis/named-faults.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
 import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
 import { RunDirectory } from '../../harness/store/store.ts';
+import { writeRunReports } from '../../report/index.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { RunRequest } from '../plans/plan-run.ts';
 import { workloadsOf } from '../plans/series.ts';
 import { saveFinished, summarizeRun } from '../stored/save-run.ts';
 import { describeShrunk } from '../stored/shrunk.ts';
+import { readReportInput } from '../stored/stored-run.ts';
 import { shownPath } from '../summary/host.ts';
 import type { Summary } from '../summary/summary.ts';
 import type { JobContext } from './job-context.ts';
@@ -51,6 +53,9 @@ async function withShrunkRun(
 
   const folder = new RunDirectory(directory.file('shrunk'));
   const saved = saveFinished(folder, shrunk.run, { traits: testbed.traits });
+  // The reports of the whole run now lead to the shrunk run.
+  const protocol = testbed.traits?.protocol;
+  writeRunReports(directory.path, { ...readReportInput(directory), protocol });
   const word = nodeWordOf(plan);
   const needs = describeLikelihood(saved, word);
   const paths = { ...summary.paths, shrunk: shownPath(folder.file('report.html')) };
