@@ -37,10 +37,11 @@ export interface StoredPlan extends FoundPlan {
   readonly earlier: RunResult | undefined;
   /** Says that other code stored the plan. Undefined if this code did. */
   readonly otherVersion: string | undefined;
+  /** Present if the plan can be named without the store: by its seed, or as a regression plan in the project. */
+  readonly argumentsFor?: ArgumentsFor;
   /** Present if the plan was drawn again from its seed. */
   readonly drawn?: {
     readonly world: WorldName;
-    readonly argumentsFor: ArgumentsFor;
     /** Says that the plan does not have the hash that was given with the seed. */
     readonly mismatch: string | undefined;
   };
@@ -93,7 +94,7 @@ export async function replay(
 }
 
 async function replayInSimulation(
-  { plan, earlier, otherVersion, drawn }: StoredPlan,
+  { plan, earlier, otherVersion, argumentsFor }: StoredPlan,
   directory: RunDirectory,
   context: JobContext,
 ): Promise<Summary> {
@@ -104,7 +105,7 @@ async function replayInSimulation(
   const finished = await carryOut(plan, 'simulation', context);
   // No other run has the trace of one with pdb.
   const run = usesPdb ? { ...finished, result: { ...finished.result, traceHash: null } } : finished;
-  const saved = summarizeRun(directory, run, context, drawn?.argumentsFor);
+  const saved = summarizeRun(directory, run, context, argumentsFor);
   const summary = { ...saved, reasons: saved.reasons.concat(otherVersion ?? []) };
   const { traceHash } = run.result;
   if (earlier?.world !== 'simulation' || earlier.traceHash === null || signal.aborted)
@@ -118,14 +119,15 @@ async function replayInSimulation(
   // A run that broke off has no whole trace, and has not loaded all of its files.
   if (run.result.verdict === 'harness-error' && earlier.verdict !== 'harness-error') return summary;
   const versions = changedVersions(earlier.environment, run.result.environment);
-  for (const version of versions) progress.line(`not as in the stored run: ${version}`);
+  for (const { name, change } of versions)
+    progress.line(`not as in the stored run: ${name} (${change})`);
   if (traceHash === earlier.traceHash) {
     progress.line(`REPLAYED bit by bit, trace ${traceHash}`);
     return summary;
   }
   // Other sources or an edited plan may give another trace. The same plan with the same sources must not.
   const changes = [
-    ...versions,
+    ...versions.map(({ name }) => name),
     ...(otherVersion === undefined ? [] : ['the sources']),
     ...(earlier.planHash === run.result.planHash ? [] : ['the plan']),
   ];
@@ -140,7 +142,7 @@ async function replayInSimulation(
 }
 
 async function replayOnRealServers(
-  { plan, earlier, drawn }: StoredPlan,
+  { plan, earlier, drawn, argumentsFor }: StoredPlan,
   world: RealWorldName,
   askedTimes: number | undefined,
   directory: RunDirectory,
@@ -179,7 +181,7 @@ async function replayOnRealServers(
     ? ['no more runs fit into a minute: shrink the run first, or give --times']
     : [];
   const shown = runs.find(({ result }) => result.verdict === worst) as FinishedRun;
-  const summary = summarizeRun(directory, shown, context, drawn?.argumentsFor);
+  const summary = summarizeRun(directory, shown, context, argumentsFor);
   const isGreen = summary.exitCode === ExitCode.pass;
   const sentence = isGreen && earlier !== undefined ? unjudgedFinding(earlier, results) : undefined;
   const verdict = 'not-exercised';

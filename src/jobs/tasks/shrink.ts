@@ -1,5 +1,6 @@
 /** Finds the smallest plan that still fails in the same way, and stores its run. */
 
+import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -117,7 +118,7 @@ function saveRegression(
   const own = new RunDirectory(directory.file('regression'));
   own.writePlan(plan);
   own.writeResult({ ...result, traceHash: null, replay: [] });
-  const name = `regression-${plan.seed}`;
+  const name = unusedRegressionName();
   return [
     `// First: cp -R ${shellWord(shownPath(own.path))} ${name}`,
     "import { runTestFile } from 'umpire/harness';",
@@ -126,6 +127,13 @@ function saveRegression(
     `  await runTestFile(${JSON.stringify(file)}, { plan: '${name}', signal });`,
     '});',
   ];
+}
+
+/** `cp -R` would put the plan inside a folder that exists already, where no replay finds it. */
+function unusedRegressionName(): string {
+  let number = 1;
+  while (existsSync(`regression-${number}`)) number++;
+  return `regression-${number}`;
 }
 
 const simulated = (

@@ -67,9 +67,17 @@ export async function seededPlan(
     : `This code generates the plan ${printedSeed(nameOfPlan(plan, world))}, and not ${seed.seed}@${seed.hash}. ` +
       'Check out the commit of that run and give all its options, or replay its stored plan.json.';
   if (mismatch !== undefined) shell.progress.line(mismatch);
-  const drawn = { world, argumentsFor, mismatch };
+  const drawn = { world, mismatch };
   const source = await sourceOf(plan);
-  return { path: seed.seed, plan, source, earlier: undefined, otherVersion: undefined, drawn };
+  return {
+    path: seed.seed,
+    plan,
+    source,
+    earlier: undefined,
+    otherVersion: undefined,
+    argumentsFor,
+    drawn,
+  };
 }
 
 async function candidatesOf(

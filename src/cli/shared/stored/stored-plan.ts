@@ -1,11 +1,12 @@
 /** The argument of `replay` and `shrink`. */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { parsePrintedSeed } from '../../../harness/plan/printed-seed.ts';
 import { readPlanFile } from '../../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../../harness/store/store.ts';
 import { HarnessError } from '../../../harness/support/harness-error.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
 import { locateRun } from '../../../jobs/stored/stored-run.ts';
 import type { StoredPlan } from '../../../jobs/tasks/replay.ts';
 import { runOptions } from '../run-options.ts';
@@ -70,5 +71,13 @@ async function readStoredPlan(
   // A file that the user names needs no consent.
   await requireConsent(testFile === undefined ? file.plan : rest, path, 'run', options, shell);
   const plan = testFile === undefined ? file.plan : { ...rest, file: testFile };
-  return { path, plan, source: await sourceOf(plan), earlier, otherVersion };
+  const stored = { path, plan, source: await sourceOf(plan), earlier, otherVersion };
+  const isInStore = resolve(path).startsWith(resolve(shell.out) + sep);
+  if (testFile === undefined || isInStore) return stored;
+  // A regression plan is committed with the project, so this command also works where the store of a CI job is missing.
+  const words = `${shellWord(path)} ${shellWord(testFile)}`;
+  return {
+    ...stored,
+    argumentsFor: ({ world }) => (world === earlier?.world ? words : `${words} --world ${world}`),
+  };
 }

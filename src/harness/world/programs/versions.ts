@@ -44,12 +44,17 @@ export function versionsOf(
   };
 }
 
-/** One phrase for each version that differs, such as `packages (was pg@8.1.0, now pg@8.2.0)`. */
-export function changedVersions(stored: Versions = {}, current: Versions = {}): string[] {
+export interface ChangedVersion {
+  readonly name: string;
+  /** Such as `was pg@8.1.0, now pg@8.2.0`. */
+  readonly change: string;
+}
+
+export function changedVersions(stored: Versions = {}, current: Versions = {}): ChangedVersion[] {
   // A stored result also describes its host, on which no trace depends.
   return Object.keys({ ...current, servers: '' })
     .filter((name) => stored[name] !== current[name])
-    .map((name) => `${name} (${describeChange(stored[name], current[name])})`);
+    .map((name) => ({ name, change: describeChange(stored[name], current[name]) }));
 }
 
 /** Each argument is a list with commas. Items that are in both lists are left out. */

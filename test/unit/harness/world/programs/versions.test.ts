@@ -9,5 +9,6 @@ test.each([
   [{}, { packages: 'none' }, 'packages (was not recorded, now none)'],
   [{}, { 'Node.js': 'v26.1.0' }, 'Node.js (was not recorded, now v26.1.0)'],
 ])('describes the change from %j to %j', (stored, current, text) => {
-  expect(changedVersions(stored, current)).toEqual([text]);
+  const changes = changedVersions(stored, current);
+  expect(changes.map(({ name, change }) => `${name} (${change})`)).toEqual([text]);
 });
