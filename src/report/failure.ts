@@ -54,6 +54,7 @@ export const SHRUNK_REPORT = 'shrunk/report.html';
 
 /** Continues a sentence that begins with a link to the shrunk run. */
 export function describeShrunkRun(shrunk: RunResult, word: NodeWord): string {
+  if (shrunk.faults.length === 0) return 'shows the same violation without any fault.';
   const [needs] = describeLikelihood(shrunk, word);
   const size = `shows the same violation with ${counted(shrunk.faults.length, 'fault')}`;
   return needs === undefined ? `${size}.` : `${size}. In that run, ${needs}.`;
