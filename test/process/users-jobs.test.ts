@@ -109,9 +109,7 @@ test('the replay of a node tells a changed file from a second trace of the same 
   const line = 'maelstrom test -w echo --bin node.mjs --world simulation --time-limit 1';
   expect(await umpire(folder, `${line} --log-net-send --out first`)).toMatch(/^send .*"echo_ok"/m);
   writeFileSync(join(folder, 'more.mjs'), 'export const more = process.pid;');
-  expect(await umpire(folder, 'replay first/latest --out second')).toMatch(
-    /program files changed/,
-  );
+  expect(await umpire(folder, 'replay first/latest --out second')).toMatch(/program files changed/);
   expect(await umpire(folder, 'replay second/latest', 4)).toContain('one plan gave two traces');
 });
 

@@ -33,7 +33,7 @@ test('a double charge repeats exactly, shrinks to one fault, and names its serve
   for (const text of [
     'REPLAYED bit by bit',
     'db: 2026-01-01 00:00:00',
-    'servers (postgres (PostgreSQL) 9',
+    'servers (was postgres (PostgreSQL) 9',
   ])
     expect(replayed.output).toContain(text);
 

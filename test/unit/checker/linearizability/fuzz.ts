@@ -145,7 +145,7 @@ function ask(
   // Unlike `end`, this follows the definition also if no operation succeeded.
   const { verdict, why } = monitor.verdict();
   // The monitor refuses a grant without a token, which the definition calls illegal.
-  const lacksToken = why?.includes('acquire of a fenced-lock answers') === true;
+  const lacksToken = why?.includes('acquire of a fenced-lock returns') === true;
   return { verdict: lacksToken ? 'non-linearizable' : verdict, parts: [] };
 }
 
