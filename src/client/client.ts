@@ -272,7 +272,7 @@ export class ZooKeeper extends EventEmitter<ClientEvents> {
     const isLast = ({ type }: WatchFired): boolean => type === 'session' || type === 'watchRemoved';
     return this.#answerThenWatch(zk.addWatch(path, mode), watch, options, isLast);
   }
-  /** Ends this client's watches of one node; each gets the event `watchRemoved`. Rejects with NoWatcher if there are none. */
+  /** Ends this client's watches of one node; each gets the event `watchRemoved`. Rejects with NoWatcher if the server has none. */
   removeWatches(
     path: string,
     options: CallOptions & { readonly type?: WatchType } = {},

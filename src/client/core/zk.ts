@@ -180,7 +180,7 @@ function* addWatch(path: string, mode: WatchMode): Program<Watched<Answer>> {
   return (yield* ask({ op: 'addWatch', path, mode })) as Watched<Answer>;
 }
 
-/** Ends this client's watches of one node. Throws NoWatcher if there are none. */
+/** Ends this client's watches of one node. Throws NoWatcher if the server has none. */
 function* removeWatches(path: string, type: WatchType = 'any'): Program<Answer> {
   return yield* ask({ op: 'removeWatches', path, type });
 }

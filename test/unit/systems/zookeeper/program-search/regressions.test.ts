@@ -41,6 +41,19 @@ test.each([
     ],
   ]),
   [
+    'removeWatches ends a watch that the server has used up for an event that an ACL hid',
+    '',
+    [
+      create,
+      awaited('addWatch', ['/', 'persistentRecursive']),
+      watching('getData'),
+      awaited('setAcl', ['/a', withPerms(30)]),
+      awaited('delete', ['/a']),
+      awaited('removeWatches', ['/a']),
+      create,
+    ],
+  ],
+  [
     'a session moves also by a handshake of a client that is closing',
     '',
     [
