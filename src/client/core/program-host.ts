@@ -96,8 +96,10 @@ export class ProgramHost {
   answered(token: number, request: ZkRequest, answer: ZkReply | ZkError): void {
     // The server has removed the watches also if the program no longer waits for the answer.
     // NoWatcher also ends the client's watches: the server may have used one up for an event that an ACL hid from this client.
-    const isRemoved = !(answer instanceof ZkError) || answer.code === 'NoWatcher';
-    if (request.op === 'removeWatches' && isRemoved)
+    if (
+      request.op === 'removeWatches' &&
+      (!(answer instanceof ZkError) || answer.code === 'NoWatcher')
+    )
       this.#resumeWatchers(this.watches.removed(request.path, request.type));
     const pipeline = this.#pipelines.get(token);
     const hosted = this.#waiting.get(pipeline?.token ?? token);

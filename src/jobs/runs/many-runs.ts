@@ -147,21 +147,19 @@ const sums: readonly ((runs: readonly RunResult[]) => string[])[] = [
 function notesOf({ results, byChance }: ManyRuns): string[] {
   const thin = results.filter(({ verdict }) => verdict !== 'pass').length;
   const passed = results.filter(({ verdict }) => verdict === 'pass');
-  const runsByNote = new Map<string, RunResult[]>();
+  const byNote = new Map<string, { readonly first: RunResult; count: number }>();
   const summed = new Set<(typeof sums)[number]>();
   for (const run of passed) {
     for (const note of run.reasons) {
       const sum = sums.find((one) => one([run]).includes(note));
       if (sum !== undefined) summed.add(sum);
-      else runsByNote.getOrInsert(note, []).push(run);
+      else byNote.getOrInsert(note, { first: run, count: 0 }).count++;
     }
   }
   const ofAll = sums.filter((sum) => summed.has(sum)).flatMap((sum) => sum(results));
   // A note that only some runs have names the first of them.
-  const ofSome = Array.from(runsByNote, ([note, [first, ...others]]) =>
-    first === undefined || others.length + 1 === results.length
-      ? note
-      : `${note} (${first.workload}, seed ${first.seed})`,
+  const ofSome = Array.from(byNote, ([note, { first, count }]) =>
+    count === results.length ? note : `${note} (${first.workload}, seed ${first.seed})`,
   );
   const notes = [...ofAll, ...ofSome];
   const runs = counted(thin, 'run');

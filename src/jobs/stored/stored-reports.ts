@@ -105,7 +105,7 @@ export function writeAllReports(given: string, known: Known = {}): WrittenReport
   throw new HarnessError(
     'run-missing',
     `${path} ${stats === undefined ? 'does not exist' : 'holds no result.json'}`,
-    `name the directory of a finished run or job, such as store/latest`,
+    'name the directory of a finished run or job, such as store/latest',
   );
 }
 
