@@ -253,7 +253,7 @@ export const defaultConfig = {
   saslSuperUsers: new Set<string>(),
   digestAlgorithm: 'SHA-1',
   fourLetterWords: new Set(['srvr']),
-  version: '3.9.5-umpire-0.5.0',
+  version: '3.9.5-umpire-0.6.0',
   isTraced: false,
 } as const;
 
