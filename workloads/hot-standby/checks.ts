@@ -23,10 +23,10 @@ import { pairOperations } from '../../src/checker/pairing.ts';
 import { Findings, field, formatTime, textField } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { inClauses } from '../../src/checker/wording.ts';
-import { recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { stableRecovery } from '../../src/systems/zookeeper/facts/stable-periods.ts';
 import { checkHolds, grantsOf, type HoldNames } from '../shared/checks/holds.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
@@ -327,7 +327,7 @@ function checkFailover(
   evidence: ServerEvidence,
   operations: readonly Operation[],
 ): readonly CheckResult[] {
-  const phase = recoveryPhase(evidence);
+  const phase = stableRecovery(evidence);
   if (phase === undefined) return [];
   const findings = new Findings();
   const stands = operations.filter(({ f, invoke }) => f === 'stand' && invoke.time >= phase.from);

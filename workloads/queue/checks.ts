@@ -14,11 +14,12 @@ import { duplicate } from '../../src/checker/jepsen/elements.ts';
 import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { inClauses } from '../../src/checker/wording.ts';
-import { type RecoveryPhase, recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
+import type { RecoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
+import { stableRecovery } from '../../src/systems/zookeeper/facts/stable-periods.ts';
 import { formatHex } from '../../src/wire/zxid.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
@@ -36,7 +37,7 @@ export const queueCheckers = checkersOf<Evidence>(
 
 export function checkQueueWorkload(evidence: ServerEvidence): readonly CheckResult[] {
   return withOperations(evidence, (operations) => [
-    checkQueue(operations, evidence.disks, recoveryPhase(evidence)),
+    checkQueue(operations, evidence.disks, stableRecovery(evidence)),
     checkSessionExpiry(evidence),
     checkFinalReads(operations, { nodes: evidence.disks.keys() }),
   ]);

@@ -23,6 +23,8 @@ export interface Fault extends FaultRecord {
   readonly held: Span;
   /** From its injection until its heal began. Undefined if it was not verified, or alternates between two states. */
   readonly certain: Span | undefined;
+  /** False if it alternates between two states. */
+  readonly isSteady: boolean;
   readonly injections: readonly HeldInjection[];
   readonly effects: readonly Effect[];
 }
@@ -54,6 +56,7 @@ export function faultsIn({ history, plan, faults }: FactSource): readonly Fault[
         open: { from: requested, until: Math.max(healVerified ?? Infinity, lastNs) },
         held: { from: applied, until: healed ?? Infinity },
         certain: isCertain ? { from: applied, until: healRequested ?? Infinity } : undefined,
+        isSteady,
         injections,
         effects: [...effects],
       },

@@ -79,13 +79,13 @@ export class Timeline {
       }));
   }
 
-  /** Each change of a fault begins a new calm, because the servers may have to elect a leader again. */
+  /** Each change of a fault begins a new calm, because the servers may have to elect a leader again. A periodic fault allows none. */
   calms(rule: QuorumRule): readonly Calm[] {
     return this.#stretches([...DISCONNECTING, 'delay']).flatMap(({ from, until, open }) => {
       const touched = new Set(open.flatMap(({ nodes }) => nodes));
       const healthy = rule.voters.filter((node) => !touched.has(node));
-      const isCalm =
-        !open.some((fault) => hasEffect(fault, ['unknown'])) && isQuorum(rule, healthy);
+      const isUnchanged = open.every((fault) => fault.isSteady && !hasEffect(fault, ['unknown']));
+      const isCalm = isUnchanged && isQuorum(rule, healthy);
       const end = Math.min(until, this.#endNs);
       const silent = this.backoffs().filter((span) => contains(span, from));
       const start = Math.max(from, ...silent.map((span) => span.until));

@@ -41,12 +41,12 @@ interface EventReader {
   readonly kind: 'events';
   /** Returns the other node that the event names, such as the leader of its node. A fault may target that node. */
   partnerIn(event: TracedEvent): number | undefined;
-  /** True if the nodes stop serving for a moment after this event, by design. That is then no violation. */
-  isPlannedOutage(event: TracedEvent): boolean;
+  /** Returns the time from which the system promises progress after the last heal, in nanoseconds. */
+  stableSince(evidence: Evidence): number;
   /** Returns the likely causes for which these nodes do not serve, as the end of a sentence. */
   explainOutage(events: Evidence['events'], nodes: readonly number[]): string;
-  /** For an outage that lasted until `untilNs`: explains it if a time limit of the plan is too short for a correct system. */
-  tooShortLimit(evidence: Evidence, untilNs: number): string | undefined;
+  /** Explains an outage if a time limit of the plan is too short for a correct system. */
+  tooShortLimit(evidence: Evidence): string | undefined;
 }
 
 interface Checks {

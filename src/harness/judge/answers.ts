@@ -19,7 +19,7 @@ import { mayBeMisdescribed } from '../interfaces/system.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload-goals.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
-import { recoveryPhase } from './recovery-phase.ts';
+import { recoverySince } from './recovery-phase.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
 const hasAnswer = ({ completion }: Operation): boolean => isAnswered(completion);
@@ -120,37 +120,6 @@ function withoutRecoveries(
   });
 }
 
-/**
- * Leaves out the operations that lost their connection, their session or their time in a planned outage. For a client it lasts
- * until its next answer. If none comes, it lasts for `patienceNs`, so a system that hangs still fails by later operations.
- */
-function withoutOutages(
-  operations: readonly Operation[],
-  workload: Workload,
-  evidence: Evidence,
-  patienceNs: number,
-): readonly Operation[] {
-  const { system } = workload;
-  const isLost = ({ completion }: Operation): boolean =>
-    !isAnswered(completion) &&
-    ['timeout', ...unansweredErrorsOf(system)].includes(completion?.error ?? '');
-  if (!operations.some(isLost)) return operations;
-  const reader = observerOf(system, 'events');
-  const outages = [...evidence.events.values()]
-    .flatMap((events) => events.filter((event) => reader?.isPlannedOutage(event) === true))
-    .flatMap(({ time }) => time ?? []);
-  const answered = operations.filter(hasAnswer);
-  const endOf = (time: number, client: number | undefined): number => {
-    const next = answered.find(({ invoke }) => invoke.client === client && invoke.time > time);
-    return next?.invoke.time ?? time + patienceNs;
-  };
-  const spansOutage = ({ invoke, completion }: Operation): boolean =>
-    outages.some(
-      (time) => time <= (completion?.time ?? 0) && invoke.time <= endOf(time, invoke.client),
-    );
-  return operations.filter((operation) => !(isLost(operation) && spansOutage(operation)));
-}
-
 /** One event can take the connections of all operations that are under way, so together they are a single attempt. */
 function areLostTogether(operations: readonly Operation[], { system }: Workload): boolean {
   const lastNs = required(operations.at(-1), 'the last starved operation').invoke.time;
@@ -173,21 +142,18 @@ export function checkAnswers(
   askedMs?: number,
   cutOff: readonly number[] = [],
 ): readonly CheckResult[] {
-  const phase = recoveryPhase(evidence, askedMs);
+  const stableNs = observerOf(workload.system, 'events')?.stableSince(evidence) ?? 0;
+  const phase = recoverySince(evidence, stableNs, askedMs);
   if (phase === undefined) return [];
   const word = nodeWordOf(evidence.plan);
   const findings = new Findings();
-  const all = operationsAsked(evidence, workload);
-  const isAfterHeal = ({ invoke }: Operation): boolean => invoke.time >= phase.from;
-  const kept = withoutOutages(all, workload, evidence, 2 * phase.timeoutNs).filter(isAfterHeal);
+  const kept = operationsAsked(evidence, workload).filter(
+    ({ invoke }) => invoke.time >= phase.from,
+  );
   // The client counts, and not its process: a client gets a new process when its old one ends.
   const asked = kept.filter(({ invoke: { client } }) => !cutOff.some((id) => id === client));
   if (asked.length === 0) return [];
   findings.looked = asked.length;
-  findings.excuse(
-    'operations lost in a planned outage',
-    all.filter(isAfterHeal).length - kept.length,
-  );
   findings.excuse(
     'operations of a client whose only server stays down',
     kept.length - asked.length,

@@ -98,11 +98,8 @@ const lives: readonly Checker<Run>[] = [
     layer: 'progress',
     check({ plan, recording, workload, evidence }) {
       const result = unlessStalled(checkAvailability(recording), plan, recording);
-      const untilNs = result.anomalies[0]?.time;
-      const summary =
-        untilNs === undefined
-          ? undefined
-          : observerOf(workload.system, 'events')?.tooShortLimit(evidence, untilNs);
+      if (result.anomalies.length === 0) return [result];
+      const summary = observerOf(workload.system, 'events')?.tooShortLimit(evidence);
       if (summary === undefined) return [result];
       return [{ ...result, verdict: 'not-exercised', summary, anomalies: [] }];
     },

@@ -33,3 +33,14 @@ export function recoveryPhase(
   if (timeoutMs === 0) return undefined;
   return { from, until, timeoutNs: timeoutMs * 1e6 };
 }
+
+/** The part of the recovery from `stableNs` on. Undefined if the recovery ended earlier. */
+export function recoverySince(
+  evidence: Parameters<typeof recoveryPhase>[0],
+  stableNs: number,
+  askedMs?: number,
+): RecoveryPhase | undefined {
+  const phase = recoveryPhase(evidence, askedMs);
+  if (phase === undefined || phase.until < stableNs) return undefined;
+  return { ...phase, from: Math.max(phase.from, stableNs) };
+}

@@ -26,7 +26,7 @@ import { explainOutage, tooShortLimit } from './facts/outages.ts';
 import { keptFiles } from './facts/purged-logs.ts';
 import { readReports } from './facts/server-reports.ts';
 import { ZooKeeperJournal } from './facts/session-journal.ts';
-import { isEpochUsedUp } from './facts/terms.ts';
+import { stableSince } from './facts/stable-periods.ts';
 import { writtenSnapshots } from './facts/written-snapshots.ts';
 import { CHROOT, isProduction, zooFiles } from './nodes/cluster.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
@@ -143,7 +143,13 @@ export const zookeeper: CoreSystem = {
   observers: [
     ...zookeeperNodes.observers,
     { kind: 'sessions', journal: (nowNs) => new ZooKeeperJournal(nowNs) },
-    { kind: 'events', partnerIn, isPlannedOutage: isEpochUsedUp, explainOutage, tooShortLimit },
+    {
+      kind: 'events',
+      partnerIn,
+      stableSince: (evidence: Evidence) => stableSince(evidence),
+      explainOutage,
+      tooShortLimit,
+    },
     { kind: 'logs', steps: loggedSteps },
     { kind: 'durable-states', reader: readsDurableStates },
     { kind: 'files', examine },

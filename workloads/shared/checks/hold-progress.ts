@@ -20,7 +20,8 @@ import type { Session } from '../../../src/systems/zookeeper/contract/journal/ca
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
 import { hasJournal, sessionsOf } from '../../../src/systems/zookeeper/facts/sessions.ts';
-import { isEpochUsedUp, termsOf } from '../../../src/systems/zookeeper/facts/terms.ts';
+import { stableSince } from '../../../src/systems/zookeeper/facts/stable-periods.ts';
+import { termsOf } from '../../../src/systems/zookeeper/facts/terms.ts';
 import { formatHex } from '../../../src/wire/zxid.ts';
 import { type Grant, grantsOf, type HoldNames } from './holds.ts';
 import { nodesLeftBehind, type QueueNode, queuedTwice } from './queue-nodes.ts';
@@ -61,7 +62,7 @@ function judgeProgress(
   names: HoldNames,
   phase: RecoveryPhase,
 ): CheckResult {
-  const { disks, events } = evidence;
+  const { disks } = evidence;
   const sessions = sessionsOf(evidence);
   const grants = grantsOf(operations, names);
   const acquisitions = operations.filter(({ f }) => names.grants.has(f));
@@ -82,7 +83,8 @@ function judgeProgress(
   }
   const reigns = termsOf(evidence).map(({ from }) => from);
   reigns.sort((a, b) => a - b);
-  const busy = [...busySpans(grants, sessions, phase, reigns), ...epochChangesIn(events, reigns)];
+  const unstable = { from: phase.from, until: stableSince(evidence) };
+  const busy = [...busySpans(grants, sessions, phase, reigns), unstable];
   const free = longestFree(waiting, busy, phase);
   if (free.awaitedNs >= phase.timeoutNs && free.until >= phase.from + 2 * phase.timeoutNs) {
     addNotGranted(findings, free, waiting, phase, names);
@@ -145,18 +147,6 @@ function addNotGranted(
     ),
     entries: ungranted.map(({ invoke }) => invoke.index).slice(0, 20),
     time: from,
-  });
-}
-
-/** From the moment when the zxids of an epoch were used up until the next leader: no client can get the lock then. */
-function epochChangesIn(
-  events: ServerEvidence['events'],
-  reigns: readonly number[],
-): readonly Span[] {
-  const ends = [...events.values()].flat().filter(isEpochUsedUp);
-  return ends.map(({ time: from = 0 }) => {
-    const until = reigns.find((beginNs) => beginNs > from) ?? Number.POSITIVE_INFINITY;
-    return { from, until };
   });
 }
 

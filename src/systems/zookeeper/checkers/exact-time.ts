@@ -11,13 +11,13 @@ import { factsOf } from '../../../harness/facts/facts.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import { overlaps, type Span } from '../../../harness/facts/spans.ts';
 import type { Timeline } from '../../../harness/facts/timeline.ts';
-import { recoveryPhase } from '../../../harness/judge/recovery-phase.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { quorumsOf } from '../facts/quorums.ts';
 import { callsOn, sessionsOf } from '../facts/sessions.ts';
-import { roleEndsDuring, termsOf } from '../facts/terms.ts';
+import { stableRecovery } from '../facts/stable-periods.ts';
+import { termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
 import {
@@ -123,7 +123,7 @@ export const keptConnections = defineChecker(
   },
   (evidence, findings) => {
     if (isSteady(evidence)) return judgeSteadyRun(evidence, findings);
-    const phase = recoveryPhase(evidence);
+    const phase = stableRecovery(evidence);
     if (phase === undefined) return;
     for (const { invoke, completion } of factsOf(evidence).operations) {
       if (completion === undefined || invoke.time < phase.from || completion.time > phase.until)
@@ -193,29 +193,10 @@ function excuseOfLoss(
   session: string,
   time: number,
 ): string | undefined {
-  const { cluster, workloadParams } = evidence.plan;
-  if (cluster.txnsPerEpoch !== undefined)
-    return 'leaders of short epochs step down without a fault';
+  const { workloadParams } = evidence.plan;
   if (f === workloadParams.largeRequests) return 'pings waited behind a large request';
   if (hasMovedAway(evidence, session, time)) return 'a late handshake moved the session';
-  if (hasEndedInBackoff(evidence, time)) return 'a role ended before the next retransmission';
   return hasOutrunWrite(evidence, session, time)
     ? 'a write may take longer than the client waits'
     : undefined;
-}
-
-/** A client notices within this time that the role of its server has ended. */
-const NOTICED_NS = 1e9;
-
-/**
- * After a partition a connection stays silent until its next retransmission. A leader or a follower may give up meanwhile,
- * although the fault has ended. Returns true if that happened just before `timeNs`.
- */
-function hasEndedInBackoff(evidence: Evidence, timeNs: number): boolean {
-  return factsOf(evidence)
-    .timeline.backoffs()
-    .some(({ from, until }) => {
-      const span = { from: Math.max(from, timeNs - NOTICED_NS), until: Math.min(until, timeNs) };
-      return roleEndsDuring(evidence, span).length > 0;
-    });
 }

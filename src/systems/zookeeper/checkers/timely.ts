@@ -11,12 +11,9 @@ import type { Span } from '../../../harness/facts/spans.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
-import { explainOutage, hasOutrunLeader } from '../facts/outages.ts';
-import { quorumsOf } from '../facts/quorums.ts';
+import { explainOutage } from '../facts/outages.ts';
 import { sessionsOf } from '../facts/sessions.ts';
-import { roleEndsDuring } from '../facts/terms.ts';
-import { ensembleOf, progressBoundMs } from '../nodes/cluster.ts';
-import { withTimeLimits } from '../nodes/time-limits.ts';
+import { progressBoundNs, stablePeriods } from '../facts/stable-periods.ts';
 import { defineChecker } from './define.ts';
 
 /** Work was due at these servers all the time, and none of it was done. */
@@ -37,19 +34,17 @@ export const timelyService = defineChecker(
     good: 'A healthy quorum always made progress',
   },
   (evidence, findings) => {
-    const boundNs = 1e6 * progressBoundMs(ensembleOf(withTimeLimits(evidence.plan).cluster));
+    const boundNs = progressBoundNs(evidence.plan);
     const { timeline } = factsOf(evidence);
     const ofServers = [...evidence.events.values()].flatMap((own) => [...waitsOfServer(own)]);
-    const ofClients = [...waitsOfClients(evidence, boundNs / 2)].filter(
-      (wait) => !hasUsedUpEpoch(evidence, wait),
-    );
+    const ofClients = [...waitsOfClients(evidence, boundNs / 2)];
     const waits = [
       ...ofServers,
       ...ofClients.flatMap((wait) =>
         timeline.withoutFaults(wait, ['client']).map((span) => ({ ...wait, ...span })),
       ),
-    ].filter((wait) => !hasOutrunLeader(evidence, wait));
-    for (const calm of timeline.calms(quorumsOf(evidence).first)) {
+    ];
+    for (const calm of stablePeriods(evidence)) {
       findings.looked++;
       for (const { nodes, text, ...wait } of waits) {
         const [from, until] = [Math.max(wait.from, calm.from), Math.min(wait.until, calm.until)];
@@ -68,15 +63,6 @@ export const timelyService = defineChecker(
     }
   },
 );
-
-/** The servers have then committed a whole epoch. A client may have met only the elections between such epochs. */
-function hasUsedUpEpoch(evidence: Evidence, { from, until }: Span): boolean {
-  // An epoch that ends early in the wait does not explain its rest.
-  return roleEndsDuring(evidence, {
-    from: Math.max(from, until - 1e6 * progressBoundMs(ensembleOf(evidence.plan.cluster))),
-    until,
-  }).some((end) => end.cause.code === 'zxids-used-up');
-}
 
 /** A server has work due while it has no role, or has logged a transaction that is not both flushed and applied. */
 function* waitsOfServer(events: readonly TimedEvent[]): Generator<Wait> {

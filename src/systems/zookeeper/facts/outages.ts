@@ -1,10 +1,9 @@
 /** From the servers' events: the likely causes for which servers do not serve. */
 import { formatTime } from '../../../checker/report.ts';
-import type { Span } from '../../../harness/facts/spans.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
-import { slowestStartMs } from '../nodes/time-limits.ts';
+import { neededInitLimit } from '../nodes/time-limits.ts';
 import type { Evidence, TimedEvent } from './evidence.ts';
-import { roleEndsDuring } from './terms.ts';
+import { progressBoundNs } from './stable-periods.ts';
 
 /** Returns the end of a sentence, or nothing: why each of these servers last ended a role, and the last change of the members. */
 export function explainOutage(
@@ -31,21 +30,8 @@ export function explainOutage(
   return causes.map((cause) => `; ${cause}`).join('');
 }
 
-/** True if a leader gave up at `initLimit`, and its start may take longer with the settings of the plan. Each try can fail then. */
-export function hasOutrunLeader(evidence: Evidence, span: Span): boolean {
-  const { initLimit, tickTimeMs } = ensembleOf(evidence.plan.cluster);
-  return (
-    slowestStartMs(evidence.plan) > initLimit * tickTimeMs &&
-    roleEndsDuring(evidence, span).some((end) => end.cause.code === 'no-quorum')
-  );
-}
-
-/** For a simulated ensemble that did not serve until `untilNs`. */
-export function tooShortLimit(evidence: Evidence, untilNs: number): string | undefined {
-  const { plan, isSimulated } = evidence;
-  const span = { from: untilNs - 1e6 * plan.final.timeoutMs, until: untilNs };
-  if (!isSimulated || !hasOutrunLeader(evidence, span)) return undefined;
-  const { initLimit, tickTimeMs } = ensembleOf(plan.cluster);
-  const needed = Math.ceil(slowestStartMs(plan) / tickTimeMs);
-  return `A leader gave up at initLimit=${initLimit}, but with the disks and links of this plan it may need ${needed} ticks. Raise cluster.initLimit in the plan`;
+/** Explains why a simulated ensemble need not serve at all, if its plan promises no progress. */
+export function tooShortLimit({ plan, isSimulated }: Evidence): string | undefined {
+  if (!isSimulated || progressBoundNs(plan) < Infinity) return undefined;
+  return `With the disks and links of this plan, a new leader may need ${neededInitLimit(plan)} ticks, but initLimit is ${ensembleOf(plan.cluster).initLimit}. Raise cluster.initLimit in the plan`;
 }

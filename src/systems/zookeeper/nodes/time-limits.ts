@@ -62,9 +62,14 @@ export function slowestWriteMs(plan: Plan): number {
  * The start of a leader, until a quorum has its history. A narrow window lets few bytes pass in each round trip. The history has
  * passed such a window once during the workload, so sending it again takes at most as long as the workload.
  */
-export function slowestStartMs(plan: Plan): number {
+function slowestStartMs(plan: Plan): number {
   const { simulation, timeLimitMs } = plan.knobs;
   return slowestMs(plan, START) + (simulation.windowBytes === undefined ? 0 : timeLimitMs);
+}
+
+/** The smallest `initLimit` within which a new leader always gets its quorum. */
+export function neededInitLimit(plan: Plan): number {
+  return Math.ceil(slowestStartMs(plan) / ensembleOf(plan.cluster).tickTimeMs);
 }
 
 /** Raises each time limit of the plan that a correct server could exceed without any fault. */
@@ -72,10 +77,10 @@ export function withTimeLimits(plan: Plan): Plan {
   const { knobs, final } = plan;
   const drawn = ensembleOf(plan.cluster);
   const ticks = (timeMs: number): number => Math.ceil(timeMs / drawn.tickTimeMs);
-  const [startMs, writeMs] = [slowestStartMs(plan), slowestWriteMs(plan)];
+  const writeMs = slowestWriteMs(plan);
   const cluster = {
     ...drawn,
-    initLimit: Math.max(drawn.initLimit, ticks(startMs)),
+    initLimit: Math.max(drawn.initLimit, neededInitLimit(plan)),
     syncLimit: Math.max(drawn.syncLimit, ticks(writeMs)),
   };
   return {

@@ -153,28 +153,3 @@ test('a create whose answer was lost counts where a quorum has it in its logs', 
     createsWithLostAnswer({ plan, sessions, disks, events: new Map() } as unknown as Evidence),
   ).toBe(1);
 });
-
-test.each(['SessionExpired', 'timeout'])(
-  '%s at the planned end of an epoch is excused',
-  (error) => {
-    const history = historyOf([
-      [0, 'nemesis', 'info', 'phase', { value: 'recovery' }],
-      [10, 0, 'invoke', 'write', { client: 0 }],
-      [900, 0, 'info', 'write', { client: 0, error }],
-      [1000, 1, 'invoke', 'write', { client: 0 }],
-      [1900, 1, 'info', 'write', { client: 0, error }],
-      [9000, 'nemesis', 'info', 'phase', { value: 'final' }],
-    ]);
-    const isViolation = (code: string): boolean => {
-      const ends = [500, 1500].map((ms) => ({
-        act: 'RoleEnded',
-        cause: { code },
-        time: ms * 1e6,
-      }));
-      const recording = { history, events: new Map([[1, ends]]) } as unknown as Recording;
-      return checkAnswers(workload, recording, 1000).some(({ verdict }) => verdict === 'violation');
-    };
-    expect(isViolation('quorum-lost')).toBe(true);
-    expect(isViolation('zxids-used-up')).toBe(false);
-  },
-);

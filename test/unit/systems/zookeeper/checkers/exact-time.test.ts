@@ -80,6 +80,13 @@ describe('a leader that is cut off', () => {
   });
 });
 
+/** With `cluster`, progress is due 9.5 s after a change. */
+const fastPlan = {
+  clients: [],
+  final: {},
+  knobs: { simulation: { diskLatencyMs: [0, 1], networkLatencyMs: [0, 1] } },
+};
+
 /** The recovery begins at 2.1 s. A `put` from `fromMs` on loses its connection at `lostMs`. */
 function loss(fromMs: number, lostMs: number, { faults = [], journal = [], ...more } = {}) {
   const history = [
@@ -105,10 +112,13 @@ test('a connection is lost only while a fault is the reason', () => {
   expect(loss(1000, 1001)).toBe('');
   const large = { workloadParams: { largeRequests: 'put' } };
   expect(loss(3000, 3001, { plan: large })).toBe('pings waited behind a large request');
-  const short = { cluster: { ...cluster, txnsPerEpoch: 9 } };
-  expect(loss(3000, 3001, { plan: short })).toBe(
-    'leaders of short epochs step down without a fault',
-  );
+});
+
+test('after the end of an epoch, connections must last only when the bound has passed', () => {
+  const ended = { act: 'RoleEnded', cause: { code: 'zxids-used-up' }, time: 3e9 };
+  const more = { events: new Map([[1, [ended]]]), plan: fastPlan };
+  expect(loss(12_400, 12_401, more)).toBe('');
+  expect(loss(12_600, 12_601, more)).toBe('violation');
 });
 
 test('a handshake that was given up during the fault may arrive late and move the session', () => {
@@ -133,11 +143,14 @@ test('a handshake that was given up during the fault may arrive late and move th
 test('a leader may give up after a partition, until its connections send again', () => {
   /** The fault lasts from 1 s to 2 s, so connections may be silent until 3.2 s. */
   const outcome = (injection, endedMs: number, lostMs: number) =>
-    loss(2200, lostMs, { faults: [faultOf(1000, 2000, injection)], events: eventsOf(endedMs) });
+    loss(lostMs - 10, lostMs, {
+      faults: [faultOf(1000, 2000, injection)],
+      events: eventsOf(endedMs),
+      plan: fastPlan,
+    });
   const [cut] = cuts;
-  expect(outcome(cut, 3190, 3210)).toBe('a role ended before the next retransmission');
+  expect(outcome(cut, 3190, 3210)).toBe('');
   expect(outcome(cut, 3210, 3220)).toBe('violation');
-  expect(outcome(cut, 3190, 3000)).toBe('violation');
-  expect(outcome(cut, 2500, 3600)).toBe('violation');
+  expect(outcome(cut, 2500, 12_100)).toBe('violation');
   expect(outcome({ action: 'slow-disk', node: 1, delayMs: 80 }, 3190, 3210)).toBe('violation');
 });

@@ -52,6 +52,20 @@ describe('the rule of progress', () => {
   };
   const electing = (ticks, ...faults) => ofServer(ticks, 'RoleEnded', () => ({}), faults);
 
+  /** Server 1 ends a role for this reason at each tick. */
+  const ending = (code) => {
+    const ended = { act: 'RoleEnded', args: { role: 'leading', reason: '' }, cause: { code } };
+    const events = Array.from({ length: 40 }, (_, tick) =>
+      [ended, { act: 'ClockTicked' }].map((one) => ({
+        ...one,
+        node: 1,
+        time: (2 + tick) * 5e8,
+        post: idle,
+      })),
+    );
+    return new Map([[1, events.flat()]]);
+  };
+
   test('counts a series of failed elections as one wait', () => {
     expect(electing(8)).toEqual([]);
     expect(electing(40)).toEqual([
@@ -73,37 +87,23 @@ describe('the rule of progress', () => {
     expect(electing(40, fault([1], kill(1)))).toEqual([]);
   });
 
-  test('excuses a leader that gives up at initLimit, if the disks of the plan are too slow for it', () => {
-    const ending = (code, diskMs) => {
-      const ended = { act: 'RoleEnded', args: { role: 'leading', reason: '' }, cause: { code } };
-      const events = Array.from({ length: 40 }, (_, tick) =>
-        [ended, { act: 'ClockTicked' }].map((one) => ({
-          ...one,
-          node: 1,
-          time: (2 + tick) * 5e8,
-          post: idle,
-        })),
-      );
-      return said([], { plan: withDisksOf(diskMs), events: new Map([[1, events.flat()]]) });
-    };
-    expect(ending('no-quorum', 70)).toEqual([]);
-    expect(ending('no-quorum', 50)).toHaveLength(1);
-    expect(ending('quorum-lost', 70)).toHaveLength(1);
+  test('requires nothing while a partition opens and closes', () => {
+    const cut = fault([3], { action: 'cut', from: 3, to: 1 });
+    const plan = { ...withDisksOf(1), faults: [{ id: 'f0', params: { periodMs: 2500 } }] };
+    expect(said([cut], { plan, events: ending('quorum-lost') })).toEqual([]);
+    expect(said([cut], { events: ending('quorum-lost') })).toHaveLength(1);
   });
 
-  test('allows the length of the workload for a synchronization through a narrow window', () => {
-    const waiting = (windowBytes, ticks) => {
-      const events = Array.from({ length: ticks }, (_, tick) => ({
-        act: 'ClockTicked',
-        node: 1,
-        time: (2 + tick) * 5e8,
-        post: idle,
-      }));
-      return said([], { plan: withDisksOf(1, windowBytes), events: new Map([[1, events]]) });
-    };
-    expect(waiting(undefined, 40)).toHaveLength(1);
-    expect(waiting(100, 40)).toEqual([]);
-    expect(waiting(100, 60)).toHaveLength(1);
+  test('begins again when an epoch is used up', () => {
+    expect(said([], { events: ending('zxids-used-up') })).toEqual([]);
+    expect(said([], { events: ending('quorum-lost') })).toHaveLength(1);
+  });
+
+  test('requires nothing if the disks or the window of the plan are too slow for initLimit', () => {
+    const events = ending('no-quorum');
+    expect(said([], { plan: withDisksOf(50), events })).toHaveLength(1);
+    expect(said([], { plan: withDisksOf(70), events })).toEqual([]);
+    expect(said([], { plan: withDisksOf(1, 100), events })).toEqual([]);
   });
 
   test.each([
