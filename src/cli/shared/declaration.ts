@@ -58,7 +58,7 @@ export function takingSeed(command: Command, stored: string): Command {
 
 export const redisOption = [
   '--redis <url>',
-  'URL of the Redis server that holds the queue; default: $REDIS_URL, or localhost',
+  'URL of the Redis server that holds the queue; default: $UMPIRE_REDIS_URL, or localhost',
 ] as const;
 
 export const trustOption = [

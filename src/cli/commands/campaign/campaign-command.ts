@@ -51,9 +51,9 @@ export interface QueueOptions {
 
 const DEFAULT_REDIS = 'redis://127.0.0.1:6379';
 
-/** The variable keeps a password out of the list of processes. */
+/** The variable keeps a password out of the list of processes. `REDIS_URL` would name the server of an application. */
 export function redisUrl({ redis }: { readonly redis?: string }): string {
-  return redis ?? process.env.REDIS_URL ?? DEFAULT_REDIS;
+  return redis ?? process.env.UMPIRE_REDIS_URL ?? DEFAULT_REDIS;
 }
 
 export function campaignCommand(
