@@ -30,6 +30,8 @@ import type { System } from '../interfaces/system.ts';
 import type { UsedService } from '../interfaces/used-service.ts';
 import { singleLeader } from '../judge/single-leader.ts';
 import { HarnessError } from '../support/harness-error.ts';
+import { namedVariables } from '../support/node-variables.ts';
+import { noteSecrets } from '../support/secrets.ts';
 import { outside } from '../world/programs/guest.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
@@ -438,6 +440,7 @@ function definedNodes<Client, Port extends string, Uses>(
     const made = definition.program(nodeOf(self), nodesOf(all), withAccess<Uses>(start, self));
     refuseUnknownMembers(`the program of ${name}`, made, programMembers);
     checkImageMembers(definition, made);
+    noteSecrets({ ...namedVariables(), ...made.environment }, 'test');
     return made;
   };
   const image = imageOf(definition);

@@ -7,6 +7,7 @@ import type { NodeProgram } from '../interfaces/node-program.ts';
 import type { NodeKind } from '../interfaces/nodes.ts';
 import type { System } from '../interfaces/system.ts';
 import { HarnessError } from '../support/harness-error.ts';
+import { noteSecrets } from '../support/secrets.ts';
 
 interface Definition {
   readonly name: string;
@@ -110,8 +111,10 @@ export function composeOf(
 export function checkClient(name: string, definition: { readonly client?: object }): void {
   forbidBeside(name, definition, 'client', ['open', 'close']);
   const { command, environment = {}, ...others } = Object(definition.client);
-  if (isWords(command) && typeof environment === 'object' && Object.keys(others).length === 0)
+  if (isWords(command) && typeof environment === 'object' && Object.keys(others).length === 0) {
+    noteSecrets(environment, 'test');
     return;
+  }
   throw invalid(
     `\`client\` of the system ${name} takes \`command\`, a list of strings, and optionally \`environment\``,
     "Write, for example, client: { command: ['python3', 'client.py'] }.",

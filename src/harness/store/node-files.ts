@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { moveFiles } from '../support/move-files.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import { Watchdog } from '../support/watchdog.ts';
+import { maskFiles } from './masking.ts';
 
 /** Shrinking makes hundreds of failed runs. Only the first and the newest ones keep their files. */
 const HELD_MAX = 8;
@@ -33,6 +34,7 @@ export function discardNodeFiles(folder: string): void {
 /** Moves the folder. Returns false if it has nothing. Throws if it cannot be copied, and then leaves no part of a copy. */
 export function storeNodeFiles(folder: string, target: string): boolean {
   if (!existsSync(folder) || readdirSync(folder).length === 0) return false;
+  maskFiles(folder);
   mkdirSync(dirname(target), { recursive: true });
   moveFiles(folder, target);
   discardNodeFiles(folder);

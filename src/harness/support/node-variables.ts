@@ -15,12 +15,18 @@ const HARMLESS = [
 ];
 const HARMLESS_NAME = new RegExp(`^(${HARMLESS.join(' ').replaceAll(' ', '|')})$`);
 
+/** The option `environment` of `runTestFile`. */
+export function namedVariables(): NodeJS.ProcessEnv {
+  const named = process.env[NAMED_VARIABLES]?.split(',') ?? [];
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => named.includes(name)));
+}
+
 /** For nodes, services and clients that are programs. Each also gets its own `environment`. */
 export function inheritedVariables(): NodeJS.ProcessEnv {
-  const named = process.env[NAMED_VARIABLES]?.split(',') ?? [];
+  const named = namedVariables();
   return Object.fromEntries(
     Object.entries(process.env).filter(
-      ([name]) => HARMLESS_NAME.test(name) || named.includes(name),
+      ([name]) => HARMLESS_NAME.test(name) || Object.hasOwn(named, name),
     ),
   );
 }

@@ -7,6 +7,7 @@ import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import { withPlantedBugs } from '../../harness/judge/planted-bugs.ts';
 import { createDatedDirectory } from '../../harness/store/store.ts';
 import { writeRunReports } from '../../report/index.ts';
+import { withoutSecrets, withSecrets } from '../engine/run-secrets.ts';
 import type { Traits } from '../engine/testbed.ts';
 import { countsOf, replayCommands } from '../stored/save-run.ts';
 import { reportInput, type StoredRun, withSystemRecords } from '../stored/stored-run.ts';
@@ -24,7 +25,13 @@ export function checkRun(
   budgetMs: number,
 ): { readonly result: RunResult; readonly summary: Summary } {
   const { directory, plan, recording } = run;
-  const { evidence: _, ...judged } = judgeAgain(withSystemRecords(run, traits), workload, budgetMs);
+  const whole = { ...run, recording: withSecrets(recording, plan, workload) };
+  const { evidence: _, ...found } = judgeAgain(
+    withSystemRecords(whole, traits),
+    workload,
+    budgetMs,
+  );
+  const judged = withoutSecrets(found, plan);
   const { notJudged: __, ...stored } = run.result;
   const texts = withPlantedBugs(judged, plan.zoo);
   const renewed = { ...stored, ...judged, ...texts, checkedBy: umpireVersion() };

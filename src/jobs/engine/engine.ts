@@ -23,8 +23,10 @@ import {
   type ShrunkPlan,
   shrinkAndExplain,
 } from '../../harness/shrink/explain.ts';
+import { forgetSecretsOfRuns } from '../../harness/support/secrets.ts';
 import { type Debugging, debugged, type Say } from './debugging.ts';
 import { type SerializedRecording, serializeRecording } from './lazy-recording.ts';
+import { withoutSecrets, withSecrets } from './run-secrets.ts';
 
 export interface SimulationTask {
   readonly plan: Plan;
@@ -77,15 +79,25 @@ export function makeEngine(workloads: ReadonlyMap<string, Runnable>): Engine {
     workloads,
     generatePlan,
     runPlan,
-    simulate: (task, say = () => {}) => simulate(task, workloadOf(task.plan), settings, say),
+    simulate(task, say = () => {}) {
+      const workload = workloadOf(task.plan);
+      forgetSecretsOfRuns();
+      return simulate(
+        { ...task, plan: withSecrets(task.plan, task.plan, workload) },
+        workload,
+        settings,
+        say,
+      );
+    },
     shrink(task, report) {
       const workload = workloadOf(task.plan);
-      return shrinkAndExplain(
-        task,
+      const shrunk = shrinkAndExplain(
+        withSecrets(task, task.plan, workload),
         (plan, more) => runSimulated(plan, workloadOf(plan), { ...settings, ...more }),
-        report,
+        report && ((news) => report(withoutSecrets(news, task.plan))),
         workload.kind === 'lockstep' ? workload : undefined,
       );
+      return withoutSecrets(shrunk, task.plan);
     },
   };
 }
@@ -118,7 +130,10 @@ function simulate(
     keep === 'never' || debugging !== undefined
       ? outcome.recording
       : withMessageTrace(outcome, workload, settings);
-  const { recording: kept, ...run } = toSimulationRun({ result, recording }, keep);
+  const { recording: kept, ...run } = withoutSecrets(
+    toSimulationRun({ result, recording }, keep),
+    plan,
+  );
   return {
     ...run,
     ...(kept && (isLazy ? { serialized: serializeRecording(kept) } : { recording: kept })),

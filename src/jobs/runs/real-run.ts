@@ -15,6 +15,7 @@ import {
   type FinishedRun,
   type RunContext,
 } from '../engine/run-context.ts';
+import { withoutSecrets, withSecrets } from '../engine/run-secrets.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
 import type { RunGroup } from './run-group.ts';
 
@@ -47,7 +48,13 @@ export async function runForReal(
         filesFolder: nodeFiles,
         onStopped: member?.ended,
       };
-      const status = engine.runPlan(plan, world, workload, settings, resolve);
+      const status = engine.runPlan(
+        withSecrets(plan, plan, workload),
+        world,
+        workload,
+        settings,
+        resolve,
+      );
       const said = new Set<string>();
       const sayOnce = (words: string, text: string | undefined): void => {
         if (text === undefined || said.has(words)) return;
@@ -69,6 +76,7 @@ export async function runForReal(
       const messageTrace = selectMessages(recorder, run.result, run.recording);
       run = { ...run, recording: { ...run.recording, messageTrace } };
     }
+    run = withoutSecrets({ plan, result: run.result, recording: run.recording }, plan);
     if (nodeFiles === undefined) return run;
     if (run.result.verdict !== 'pass') return { ...run, nodeFiles };
     discardNodeFiles(nodeFiles);

@@ -11,6 +11,7 @@ import type { Plan } from '../../harness/plan/plan.ts';
 import { type ArgumentsFor, parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
 import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
 import type { RunFiles } from '../../harness/store/evidence-archive.ts';
+import { masked } from '../../harness/store/masking.ts';
 import { storeNodeFiles } from '../../harness/store/node-files.ts';
 import type { RunDirectory } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
@@ -111,7 +112,7 @@ export function saveFinished(
   { traits, argumentsFor }: Saving,
   evidence: RunFiles = evidenceOf(run.recording, traits),
 ): RunResult {
-  const sources = sourcesOf(run);
+  const sources = masked(sourcesOf(run));
   const result: RunResult = {
     ...run.result,
     ...(sources.length > 0 && { sources }),

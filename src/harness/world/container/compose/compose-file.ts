@@ -6,6 +6,7 @@ import { parseEnv } from 'node:util';
 import { parse, type ScalarTag } from 'yaml';
 import { messageOf } from '../../../../base/thrown.ts';
 import { HarnessError } from '../../../support/harness-error.ts';
+import { noteSecrets } from '../../../support/secrets.ts';
 
 export interface Mount {
   readonly type: string;
@@ -177,6 +178,7 @@ export async function readComposeFile(
     const files = filesOf(path, variables).flatMap((file) => ['-f', file]);
     const text = await runCompose([...(name === '' ? ['-p', 'umpire'] : []), ...files, 'config']);
     const { services = {}, ...file } = parseConfig(text);
+    for (const { environment } of Object.values(services)) noteSecrets(environment, 'test');
     if (file.name !== undefined) return { ...file, services };
     // Compose 1 prints no name, and also the services whose profiles are off.
     const active = [
