@@ -101,7 +101,11 @@ test('the phases of services follow the last kill of a node', () =>
   }));
 
 test('each of several services gets each kind of fault', () => {
-  const system = using({ db: postgres(), queue: redis(), cache: redis() });
+  const system = using({
+    db: postgres(),
+    queue: redis({ replicas: 1 }),
+    cache: redis({ replicas: 1 }),
+  });
   const wanted = system.faults.map(({ name }) => name).filter((name) => !/blackhole/.test(name));
   for (const seed of ['1', '2', '3']) {
     const planned = planOf(system, seed).faults.filter(({ insteadOf }) => insteadOf === undefined);

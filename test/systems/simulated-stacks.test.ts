@@ -55,7 +55,7 @@ test.each([
   expect(output).toContain('✓ PASS');
   // A cancel counts only if a statement happens to wait.
   const kinds = verified().flatMap(({ kind }) => (kind.endsWith('cancel') ? [] : kind));
-  expect(new Set(kinds).size).toBe(service === 'db' ? 18 : 17);
+  expect(new Set(kinds).size).toBe(18);
   expect(output.includes('ran with appendonly yes and appendfsync always')).toBe(
     service === 'queue',
   );

@@ -6,7 +6,9 @@ import { Redis } from 'ioredis';
 
 const { REDIS_URL, HOST, PORT, FIXED } = process.env;
 // After a broken connection, this library sends each unanswered command again.
-const redis = new Redis(REDIS_URL, { maxRetriesPerRequest: null }).on('error', () => {});
+// After a hosted failover, a connection stays with the old primary until the client closes it.
+const reconnectOnError = ({ message }) => message.includes('READONLY');
+const redis = new Redis(REDIS_URL, { maxRetriesPerRequest: null, reconnectOnError }).on('error', () => {});
 const own = `working:${HOST}:${PORT}`;
 const SUBMIT = "if redis.call('SADD', 'known', ARGV[1]) == 1 then redis.call('LPUSH', 'jobs', ARGV[1]) end return 1";
 const FINISH = "if redis.call('LREM', KEYS[1], 1, ARGV[1]) == 1 then redis.call('RPUSH', 'done', ARGV[1]) end return 1";

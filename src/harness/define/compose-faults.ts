@@ -5,12 +5,7 @@ import { gapIn } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Abilities } from '../interfaces/world.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
-import {
-  REFUSALS,
-  SERVICE_FAULTS,
-  type ServiceFault,
-  serviceFault,
-} from '../nemesis/service-faults.ts';
+import { faultsWith, type ServiceFault, serviceFault } from '../nemesis/service-faults.ts';
 import {
   type ComposeFile,
   type ComposeService,
@@ -18,9 +13,6 @@ import {
   replicasOf,
 } from '../world/container/compose/compose-file.ts';
 import { keepsData } from '../world/container/compose/host-paths.ts';
-
-/** The volumes are on no disk of the harness, so there is no power loss. */
-const FAULTS = SERVICE_FAULTS.filter((fault) => fault !== 'power-loss');
 
 /** Returns undefined for a service that is no known database. */
 export type FindDatabase = (service: ComposeService) => ComposeDatabase | undefined;
@@ -65,8 +57,10 @@ export function withComposeFile(
   for (const [key, service] of others) {
     const database = findDatabase?.(service);
     if (database !== undefined) databases.set(key, database);
-    const refusals = REFUSALS.filter((fault) => fault in (database?.refusals ?? {}));
-    for (const fault of [...FAULTS, ...refusals]) kinds.push(kindOf(key, service, fault, database));
+    const faults = faultsWith({ refusals: database?.refusals, standbyFor: database && 'failover' });
+    // The volumes are on no disk of the harness, so there is no power loss.
+    for (const fault of faults.filter((one) => one !== 'power-loss'))
+      kinds.push(kindOf(key, service, fault, database));
   }
   const isFree = ({ name }: FaultKind): boolean => own.every((kind) => kind.name !== name);
   return {

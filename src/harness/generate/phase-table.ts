@@ -135,7 +135,7 @@ export function phasesFor(
   );
   const named = (name: string): Choice[] =>
     ofServices.filter(([kind]) => ownNameOf(kind as FaultKind) === name);
-  const [failovers, stalls] = [named('failover'), named('stall')];
+  const [failovers, stalls] = [[...named('failover'), ...named('switchover')], named('stall')];
   const [lags, promotions] = [named('lag'), named('promote')];
   const inOwnSeries = [...failovers, ...stalls, ...lags, ...promotions];
   const others = ofServices.filter((one) => !inOwnSeries.includes(one));

@@ -35,6 +35,8 @@ export type Refusal = 'read-only' | 'cancel' | 'terminate' | 'full' | 'failover'
 export interface RefusalCommands {
   /** A fault without `heal` resolves with what it has struck, or with undefined if it has found nothing. */
   start(): Promise<string | undefined>;
+  /** The server has to restart before `start` takes effect. */
+  readonly needsRestart?: true;
   /** The second step of a fault that needs a session or a commit of the nodes. It is repeated until it resolves with what it has caught. */
   catch?(): Promise<string | undefined>;
   heal?(): Promise<unknown>;
@@ -59,14 +61,24 @@ export interface MovableAddress
 export interface Replicas {
   /** The way from the replicas to the primary. */
   readonly link: Pick<ServiceLink, 'setDelay' | 'roundTrip'>;
-  /** Waits until the replicas have all that the primary has now. It gives up after a while, because another fault may be in the way. */
-  catchUp(): Task;
   /** Cuts the replicas off for `lagMs`, kills the primary, and promotes a replica. Returns what it has done, for the report. */
   promote(lagMs: number, nodes: readonly number[], nowNs: number): Task<string>;
   /** Starts the old primary as a replica. */
   rejoin(): Task;
   /** Asks the servers: is there a primary, and does each other server follow it? */
   roles(): Task<{ readonly hasPrimary: boolean; readonly areAllFollowing: boolean }>;
+}
+
+/** A failover after which sessions of the nodes are on a standby. */
+export interface Failover {
+  /** Waits for an up-to-date standby. It throws if the settings of the server allow none. */
+  prepare(): Task;
+  /** Returns what it has done, or undefined if no session was affected. */
+  start(nowNs: number): Task<string | undefined>;
+  /** Asks the server that the nodes reach whether it is a standby. */
+  isInEffect(): Task<boolean>;
+  /** Afterwards new sessions reach the primary. */
+  heal(): Task;
 }
 
 /** What the faults of a service need. */
@@ -83,6 +95,10 @@ export interface ServiceTarget {
   isPaused(done: (isPaused: boolean) => void): void;
   /** If it has replicas, all other members act on its present primary. */
   readonly replicas?: Replicas | undefined;
+  /** Present if Umpire can start a standby for it. */
+  readonly failover?: Failover | undefined;
+  /** Waits until its standbys have all that the primary has now. It gives up after a while, because another fault may be in the way. */
+  catchUp?(): Task;
   /** Runs a function that talks to the server itself, without a link. */
   operate?<T>(
     run: (at: HostAndPort) => Promise<T>,

@@ -1,6 +1,6 @@
 /** The steps of a fault that makes a living server answer with errors, or late. The service brings the commands. */
 import type { Prng } from '../../base/prng.ts';
-import { sleep, type Task, until } from '../../base/task.ts';
+import { sleep, type Task, until, untilDone } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { FaultSteps } from '../interfaces/fault-kind.ts';
 import type {
@@ -10,6 +10,8 @@ import type {
   ServiceTarget,
 } from '../interfaces/service-program.ts';
 import type { World } from '../interfaces/world.ts';
+import { SIGTERM_GRACE_MS } from './faults.ts';
+import { SERVICE_START_MS } from './own-steps.ts';
 
 /** How long a fault that acts only once waits for a running statement or a session. */
 const SEARCH_MS = 500;
@@ -33,9 +35,12 @@ export function refusalSteps(
 ): FaultSteps {
   let commands: RefusalCommands | undefined;
   let isOpen = false;
+  /** The port of a container changes with a restart. */
+  const login = { host: '', port: 0 };
   function* operate<T>(run: (own: RefusalCommands) => Promise<T>): Task<T> {
     const use = (at: HostAndPort): Promise<T> => {
-      commands ??= commandsAt(at, prng);
+      Object.assign(login, at);
+      commands ??= commandsAt(login, prng);
       return run(commands);
     };
     const result = yield* until<{ readonly value: T } | { readonly error: unknown }>((done) =>
@@ -68,19 +73,32 @@ export function refusalSteps(
     steps.isMissed = true;
     steps.evidence = `${name} had no session or commit that the fault could affect`;
   }
+  /** A server may accept the commands although one of its settings takes their effect away. */
+  function* requireEffect(): Task {
+    if ((yield* operate(async (own) => await own.trial?.())) !== undefined) return;
+    steps.isMissed = true;
+    steps.evidence = `${name} accepted the command, but its settings keep it from having an effect`;
+  }
+  function* restart(): Task {
+    steps.timeoutMs = SERVICE_START_MS;
+    yield* untilDone((done) => service.change({ action: 'kill', graceMs: SIGTERM_GRACE_MS }, done));
+    yield* untilDone((done) => service.change({ action: 'start' }, done));
+  }
   const steps: FaultSteps = {
     evidence: `${name} had no waiting statement or session to end`,
     *start() {
       isOpen = true;
       try {
         yield* strike();
-        if (commands?.catch !== undefined) yield* awaitCatch();
+        if (commands?.trial !== undefined && !commands.needsRestart) yield* requireEffect();
+        if (commands?.catch !== undefined && steps.isMissed !== true) yield* awaitCatch();
       } catch (error) {
         if (isOwnMistake(error)) throw error;
         // The settings of a test may forbid these commands.
         steps.isMissed = true;
         steps.evidence = `${name} refused its command: ${messageOf(error)}`;
       }
+      if (commands?.needsRestart && steps.isMissed !== true) yield* restart();
     },
     *heal() {
       isOpen = false;

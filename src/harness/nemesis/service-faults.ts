@@ -24,7 +24,13 @@ import { disturbances, disturbing, orderOf } from './connection-faults.ts';
 import { GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
 import { SERVICE_START_MS } from './own-steps.ts';
 import { refusalSteps } from './refusal-steps.ts';
-import { lagSteps, promotionSteps, withCatchUp } from './replica-steps.ts';
+import {
+  failoverSteps,
+  lagSteps,
+  promotionSteps,
+  whyNoStandby,
+  withCatchUp,
+} from './replica-steps.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;
@@ -38,7 +44,8 @@ interface Row extends Pick<FaultKind, 'title' | 'draw' | 'tags' | 'params'> {
   readonly isOfServer?: true;
   /** Present if it needs commands of the server. */
   readonly refusal?: Refusal;
-  readonly needsReplicas?: true;
+  /** Present if it needs more than one server. A server that has commands for the fault needs no standby. */
+  readonly servers?: 'standby' | 'replicas';
   steps(scene: Scene): FaultSteps;
 }
 
@@ -71,7 +78,7 @@ const ofServer = {
   draw: drawNothing,
 } as const;
 
-const ofReplicas = { isOfServer: true, needsReplicas: true, tags: ['slow-steps'] } as const;
+const ofReplicas = { isOfServer: true, servers: 'replicas', tags: ['slow-steps'] } as const;
 
 function refusing(refusal: Refusal, title: string): Row {
   return {
@@ -88,6 +95,18 @@ function refusing(refusal: Refusal, title: string): Row {
       ),
   };
 }
+
+const ofStandby = {
+  ...ofServer,
+  servers: 'standby',
+  tags: ['refuses', 'slow-steps'],
+  steps: (scene: Scene) => whenUsed(scene, scene.nodes, true, failoverSteps(scene)),
+} as const;
+
+const failoverByCommands = refusing(
+  'failover',
+  'the sessions end, and those that replace them reach a server that is no longer the primary',
+);
 
 const rows = {
   reset: {
@@ -144,13 +163,18 @@ const rows = {
   cancel: refusing('cancel', 'the service cancels the statements that wait'),
   terminate: refusing('terminate', 'the service ends all sessions'),
   full: refusing('full', 'the service has no connection or no memory left'),
-  failover: refusing(
-    'failover',
-    'the sessions end, and those that replace them reach a server that is no longer the primary',
-  ),
+  failover: {
+    ...failoverByCommands,
+    servers: 'standby',
+    steps: (scene) => (scene.refusals?.failover ? failoverByCommands : ofStandby).steps(scene),
+  },
   stall: {
     ...refusing('stall', 'a transaction stalls in its commit, while later ones overtake it'),
     tags: ['slow-steps'],
+  },
+  switchover: {
+    ...ofStandby,
+    title: 'the primary becomes a replica and keeps its sessions, as in a hosted service',
   },
   lag: {
     ...ofReplicas,
@@ -186,26 +210,44 @@ export type ServiceFault =
   | 'late-reply'
   | 'blackhole'
   | ('read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall')
-  | ('lag' | 'promote');
+  | ('switchover' | 'lag' | 'promote');
+
+/** What a database has beyond any program. */
+export interface DatabaseAbilities {
+  readonly refusals?: Refusals | undefined;
+  /** The fault for which it can get a standby. */
+  readonly standbyFor?: ServiceFault | undefined;
+  readonly replicas?: boolean;
+}
+
+export const ALL_SERVICE_FAULTS = Object.keys(rows) as readonly ServiceFault[];
+
+export function faultsWith(abilities: DatabaseAbilities): readonly ServiceFault[] {
+  return ALL_SERVICE_FAULTS.filter((fault) => {
+    const { refusal, servers }: Row = rows[fault];
+    if (fault === abilities.standbyFor) return true;
+    if (refusal !== undefined) return abilities.refusals?.[refusal] !== undefined;
+    return servers === undefined || (servers === 'replicas' && abilities.replicas === true);
+  });
+}
+
+/** The faults that any program can have. */
+export const SERVICE_FAULTS = faultsWith({});
 /** These need commands of the server. */
 export const REFUSALS = Object.values<Row>(rows).flatMap(({ refusal }) => refusal ?? []);
-export const REPLICA_FAULTS = (Object.keys(rows) as ServiceFault[]).filter(
-  (fault) => (rows[fault] as Row).needsReplicas,
-);
-/** The faults that any program can have. */
-export const SERVICE_FAULTS = (Object.keys(rows) as ServiceFault[]).filter(
-  (fault) => (rows[fault] as Row).refusal === undefined && !REPLICA_FAULTS.includes(fault),
-);
 
 /** The parameter of a cluster for which this service gets a mounted disk. */
 export const diskSetting = (name: string): string => `${name}LosesPower`;
 
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
 export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
-  const { steps, isOfServer, refusal: _, needsReplicas: __, needs = [], ...row }: Row = rows[fault];
+  const { steps, isOfServer, refusal, servers, needs = [], ...row }: Row = rows[fault];
   const serviceIn = (world: World): ServiceTarget =>
     world.services?.get(name) as unknown as ServiceTarget;
+  const needsStandby = servers === 'standby' && !(refusal && refusals?.[refusal]);
   function* whyNoTraffic(world: World): Task<string | undefined> {
+    const why = needsStandby ? whyNoStandby(name, serviceIn(world)) : undefined;
+    if (why !== undefined) return why;
     const { connected, others } = yield* usersOf(serviceIn(world));
     if (connected.length > 0 || (isOfServer && others.length > 0)) return undefined;
     return others.length > 0 ? undialled(name) : unused(name);
@@ -234,7 +276,7 @@ export function serviceFault(name: string, fault: ServiceFault, refusals?: Refus
       steps({ world }) {
         const service = serviceIn(world);
         const own = steps({ ...context, name, world, refusals, service });
-        return isOfServer && service.replicas ? withCatchUp(own, service.replicas) : own;
+        return isOfServer ? withCatchUp(own, service) : own;
       },
     }),
   };

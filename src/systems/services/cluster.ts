@@ -1,7 +1,7 @@
-/** A database with replicas or a pooler, as one service. A world supplies only the servers, the addresses and the links. */
+/** A database on this host, with its replicas, its standby and its pooler, as one service. A world supplies only the servers, the addresses and the links. */
 
 import { counted } from '../../base/counted.ts';
-import { perform, race, sleep, type Task, type Timers, untilDone } from '../../base/task.ts';
+import { now, perform, race, sleep, type Task, type Timers, untilDone } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { WriteWatch } from '../../harness/interfaces/breaks.ts';
 import type { Done } from '../../harness/interfaces/primitives.ts';
@@ -14,6 +14,7 @@ import type {
 } from '../../harness/interfaces/service-program.ts';
 import type { ServiceEnd } from '../../harness/interfaces/used-services.ts';
 import type { Description, Login, Replication } from './description.ts';
+import { StandbyFailover } from './failover.ts';
 import { operate, ReplicaSet, type Server } from './replica-set.ts';
 
 /** Where the links of the nodes lead. */
@@ -21,7 +22,7 @@ export interface Entrances {
   readonly write: HostAndPort;
   /** Absent without replicas. */
   readonly readOf: ((node: number) => HostAndPort) | undefined;
-  /** The first one is at `write` now. */
+  /** The first one is at `write` now. A standby may join the list later. */
   readonly servers: readonly Server[];
 }
 
@@ -29,6 +30,8 @@ export interface Entrances {
 export interface NodeLinks
   extends Pick<ServiceProgram, 'linkOf' | 'users' | 'gather' | 'refuse' | 'orphans'> {
   readAddressOf(node: number): HostAndPort;
+  /** New connections to `write` go to this server. */
+  moveTo(server: HostAndPort): void;
   /** Ends `refuse`. */
   accept?(done: Done): void;
 }
@@ -54,6 +57,8 @@ export interface Cluster extends ServiceProgram, Login, Pick<NodeLinks, 'readAdd
 }
 
 const SET_UP_MS = 120_000;
+/** The run goes on without a standby that needs longer. */
+const STANDBY_MS = 60_000;
 const POLL_MS = 200;
 
 const addressOf = ({ host, port }: HostAndPort): HostAndPort => ({ host, port });
@@ -76,8 +81,11 @@ export function* startCluster(
   while (servers.length <= (replication?.replicas ?? 0))
     servers.push(yield* addOther(servers.length + 1, empty));
 
-  const { set, direct, reads, link } = replication
-    ? yield* replicate(site, replication, servers)
+  const leadNodesTo = (server: HostAndPort): void => {
+    if (pooler === undefined) links.moveTo(server);
+  };
+  const { set, direct, reads, link } = replication?.replicas
+    ? yield* replicate(site, replication, servers, leadNodesTo)
     : { set: undefined, direct: first, reads: [], link: undefined };
   const primary = (): Server => set?.primary ?? first;
 
@@ -91,12 +99,40 @@ export function* startCluster(
   }
   const readOf = (node: number): HostAndPort =>
     addressOf(reads[(node - 1) % reads.length] as HostAndPort);
-  const links = yield* site.linkNodes(
+  const links: NodeLinks = yield* site.linkNodes(
     { write: addressOf(write), readOf: set && readOf, servers },
     front,
   );
   const losses = new Losses(links);
   const accept = (): Task => untilDone((done) => (links.accept ? links.accept(done) : done()));
+
+  let standbys = set;
+  function* addStandby(replication: Replication): Task<ReplicaSet> {
+    yield* operate(first, async (at) => await replication.allowStandby?.(at));
+    const standby = yield* addOther('standby', empty);
+    const own = new ReplicaSet(site, replication, [first, standby], {
+      primary: { moveTo: leadNodesTo },
+      replication: yield* site.addAddress([first, standby]),
+      reads: [],
+    });
+    yield* race(own.setUp(), giveUp(site, STANDBY_MS));
+    servers.push(standby);
+    return own;
+  }
+  const failover =
+    replication &&
+    new StandbyFailover(
+      {
+        schedule: (delayMs, action) => site.schedule(delayMs, action),
+        *standbys() {
+          standbys ??= yield* addStandby(replication);
+          return standbys;
+        },
+        leadNodesTo,
+        entrance: () => links.linkOf(1),
+      },
+      replication,
+    );
 
   function* change(order: ServiceChange): Task<string | undefined> {
     try {
@@ -109,7 +145,6 @@ export function* startCluster(
   }
   const replicas: Replicas | undefined = set && {
     link,
-    catchUp: () => set.catchUp(),
     *promote(lagMs, nodes, nowNs) {
       const done = yield* set.promote(lagMs, losses.during(nodes, nowNs));
       yield* accept();
@@ -123,6 +158,8 @@ export function* startCluster(
     password,
     direct: addressOf(direct),
     replicas,
+    failover,
+    catchUp: () => standbys?.catchUp() ?? now(undefined),
     linkOf: (node) => ({
       ...links.linkOf(node),
       watchWrites: (watch) => losses.watch(node, watch),
@@ -140,9 +177,13 @@ export function* startCluster(
     isPaused: (done) => primary().isPaused(done),
     operate: (run, done) => primary().operate?.(run, done),
     orphans: () => [links, ...servers].flatMap((one) => one.orphans?.() ?? []),
-    failure: () => servers.map(failureOf).find((text) => text !== undefined),
+    failure: () =>
+      servers.length === 1
+        ? first.failure()
+        : servers.map(failureOf).find((text) => text !== undefined),
     hint: () =>
       losses.hint(name, replication?.remedy) ??
+      failover?.hint(name) ??
       (pooler?.hint === undefined ? undefined : { text: pooler.hint }),
   };
 }
@@ -153,8 +194,8 @@ function failureOf(server: Server): string | undefined {
 }
 
 /** Throws when the replicas have had enough time to start. */
-function* giveUp(site: ClusterSite): Task {
-  for (let waitedMs = 0; waitedMs < SET_UP_MS && site.isOver?.() !== true; waitedMs += POLL_MS)
+function* giveUp(site: ClusterSite, limitMs: number): Task {
+  for (let waitedMs = 0; waitedMs < limitMs && site.isOver?.() !== true; waitedMs += POLL_MS)
     yield* sleep(site, POLL_MS);
   throw new Error('its replicas do not follow the primary. Check its `settings` and its log');
 }
@@ -170,13 +211,19 @@ function* replicate(
   site: ClusterSite,
   replication: Replication,
   servers: readonly Server[],
+  leadNodesTo: (server: HostAndPort) => void,
 ): Task<Replicated> {
   const primary = yield* site.addAddress(servers);
   const link = yield* site.addAddress(servers);
   const reads: MovableAddress[] = [];
   while (reads.length < replication.replicas) reads.push(yield* site.addAddress(servers));
-  const set = new ReplicaSet(site, replication, servers, { primary, replication: link, reads });
-  yield* race(set.setUp(), giveUp(site));
+  const moveTo = (server: HostAndPort): void => {
+    primary.moveTo(server);
+    leadNodesTo(server);
+  };
+  const addresses = { primary: { moveTo }, replication: link, reads };
+  const set = new ReplicaSet(site, replication, servers, addresses);
+  yield* race(set.setUp(), giveUp(site, SET_UP_MS));
   return { set, direct: primary, reads, link };
 }
 

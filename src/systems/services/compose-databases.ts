@@ -8,6 +8,7 @@ import type {
 } from '../../harness/interfaces/compose-database.ts';
 import type { HostAndPort, Refusals } from '../../harness/interfaces/service-program.ts';
 import type { ComposeService } from '../../harness/world/container/compose/compose-file.ts';
+import { keepsData } from '../../harness/world/container/compose/host-paths.ts';
 import { askText } from '../../harness/world/real/probes.ts';
 import { commandLineOf, databaseKindOf } from './compose-recognition.ts';
 import type { Login } from './description.ts';
@@ -68,12 +69,13 @@ function composePostgres(service: ComposeService): ComposeDatabase {
     }
   }
   const port = /(?:\s-p\s*|\bport=)(\d+)/.exec(` ${commandLineOf(service)}`)?.[1];
+  const all = postgresRefusals(() => database);
+  // This fault restarts the server, which empties a tmpfs.
+  const { 'read-only': _, ...withoutRestart } = all;
+  const refusals = keepsData(service, { isDurable: true }) ? all : withoutRestart;
   return {
     port: Number(port ?? service.environment?.PGPORT ?? 5432),
-    refusals: guarded(
-      postgresRefusals(() => database),
-      requireSuperuserOfPrimary,
-    ),
+    refusals: guarded(refusals, requireSuperuserOfPrimary),
     isDurable: true,
     accessTo(container) {
       const select = postgresQueries(() => database);

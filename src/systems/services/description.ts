@@ -48,15 +48,25 @@ export interface ReplicationStatus {
 
 /** The commands that set up and change the roles of several servers. */
 export interface Replication {
+  /** With 0, a standby starts only for a failover. */
   readonly replicas: number;
+  /** The fault that leaves sessions on a standby. */
+  readonly fault: 'failover' | 'switchover';
   /** See `UsedService`. */
   readonly readVariable: string;
+  /** Prepares a running primary for its first standby. It rejects if the settings allow none. */
+  allowStandby?(at: Login): Promise<unknown>;
   /** Makes a running server a replica. It drops its own data. */
   follow(at: Login, primary: HostAndPort): Promise<unknown>;
   /** True if `follow` takes effect only with the next start. */
   readonly restartsToFollow: boolean;
   promote(at: Login): Promise<unknown>;
   statusOf(at: Login): Promise<ReplicationStatus>;
+  /** Present if a primary keeps its sessions when it becomes a replica. Writes wait while they are held. */
+  holdWrites?(at: Login, isHeld: boolean): Promise<unknown>;
+  /** Both resolve with the number of the clients' sessions. */
+  countSessions(at: Login): Promise<number>;
+  endSessions(at: Login): Promise<number>;
   /** How to keep acknowledged writes in a failover. It is absent if the settings do that already. */
   readonly remedy: string | undefined;
 }

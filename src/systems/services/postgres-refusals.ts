@@ -7,11 +7,10 @@ import type {
   RefusalCommands,
   Refusals,
 } from '../../harness/interfaces/service-program.ts';
-import { errorField, OWN_NAME } from './postgres-protocol.ts';
-import { inSession, Session, textOf } from './postgres-session.ts';
+import { OWN_NAME } from './postgres-protocol.ts';
+import { REQUIRE_HOT_STANDBY } from './postgres-replication.ts';
+import { inSession, OTHERS, runStatements, Session, textOf } from './postgres-session.ts';
 
-const OTHERS = `pg_stat_activity WHERE backend_type = 'client backend' AND application_name <> '${OWN_NAME}'`;
-const READ_ONLY = '25006';
 const TOO_MANY = /too many clients/;
 const SESSIONS_MAX = 1000;
 /** A client may take the place of its ended session before the fault does. */
@@ -34,19 +33,32 @@ const AWAIT_STALL = `SET statement_timeout = 0; DO $$ BEGIN
     EXIT WHEN EXISTS (SELECT FROM ${STALLED});
     PERFORM pg_sleep(0.005), pg_stat_clear_snapshot();
   END LOOP;
-END $$; SELECT FROM ${STALLED}`;
+END $$; SELECT string_agg(pid::text, ',') FROM ${STALLED}`;
+
+/**
+ * For a moment, it ends the wait of each commit except those of these sessions. Such a commit succeeds. No setting could do that,
+ * because a role, a session or a transaction may override it. A second signal could cancel the next statement.
+ */
+const releaseAllBut = (pids: string): string => `DO $$ DECLARE waiter record; BEGIN
+  FOR attempt IN 1..10 LOOP
+    FOR waiter IN SELECT pid, backend_xid::text AS xid FROM ${STALLED} AND pid NOT IN (${pids}) LOOP
+      CONTINUE WHEN current_setting('umpire.p' || waiter.pid, true) = waiter.xid;
+      PERFORM pg_cancel_backend(waiter.pid), set_config('umpire.p' || waiter.pid, waiter.xid, false);
+    END LOOP;
+    PERFORM pg_sleep(0.005), pg_stat_clear_snapshot();
+  END LOOP;
+END $$`;
+
+/** A server that finds this file at its start is a standby. */
+const SIGNAL_STANDBY = `DO $$ BEGIN
+  EXECUTE format('COPY (SELECT WHERE false) TO %L', current_setting('data_directory') || '/standby.signal');
+END $$`;
 
 /** `database` returns the name of the one that the nodes use. */
 export function postgresRefusals(database: () => string): Refusals {
   /** Resolves with the number of rows of the last statement. */
-  const run = (at: HostAndPort, ...statements: readonly string[]): Promise<number> =>
-    inSession(at, database(), async (session) => {
-      for (const statement of statements) {
-        const error = await session.query(statement);
-        if (error !== undefined) throw new Error(textOf(error));
-      }
-      return session.rowCount;
-    });
+  const run = async (at: HostAndPort, ...statements: readonly string[]): Promise<number> =>
+    (await runStatements(at, database(), ...statements)).rowCount;
   const ending =
     (select: string, verb: string, noun: string): CommandsAt =>
     (at, prng) => ({
@@ -57,62 +69,17 @@ export function postgresRefusals(database: () => string): Refusals {
         return count === 0 ? undefined : `${verb} ${counted(count, noun)}`;
       },
     });
-  const alterSystem = async (
-    at: HostAndPort,
-    ...changes: readonly string[]
-  ): Promise<undefined> => {
-    await run(at, ...changes.map((change) => `ALTER SYSTEM ${change}`), 'SELECT pg_reload_conf()');
-  };
-  /** It affects only new sessions, for as long as they live. The commit is flushed, so that no power loss undoes a heal. */
-  const alterNewSessions = (at: HostAndPort, change: string): Promise<number> =>
-    run(
-      at,
-      `BEGIN READ WRITE; SET LOCAL synchronous_commit = local; ALTER ROLE ALL ${change}; COMMIT`,
-    );
-  const tryWrite = (at: HostAndPort): Promise<string | undefined> =>
-    inSession(at, database(), async (session) => {
-      const error = await session.query('DELETE FROM pg_description WHERE false');
-      if (error !== undefined && errorField(error, 'C') !== READ_ONLY)
-        throw new Error(textOf(error));
-      return error && textOf(error);
-    });
+  const askForStandby = async (at: HostAndPort): Promise<string | undefined> =>
+    (await run(at, 'SELECT WHERE pg_is_in_recovery()')) === 0 ? undefined : 'it is a standby';
   return {
     'read-only': (at) => ({
-      start: () => alterSystem(at, 'SET default_transaction_read_only = on'),
-      heal: () => alterSystem(at, 'RESET default_transaction_read_only'),
-      trial: () => tryWrite(at),
+      start: () => run(at, REQUIRE_HOT_STANDBY, SIGNAL_STANDBY).then(() => undefined),
+      needsRestart: true,
+      heal: () =>
+        run(at, 'SET statement_timeout = 0', 'SELECT pg_promote() WHERE pg_is_in_recovery()'),
+      trial: () => askForStandby(at),
     }),
-    // A primary becomes a standby only by a restart. Clients that reconnect before its address has moved reach it again, and stay.
-    failover: (at) => ({
-      async start() {
-        await alterNewSessions(at, 'SET default_transaction_read_only = on');
-        return undefined;
-      },
-      async catch() {
-        const count = await run(at, `SELECT pg_terminate_backend(pid) FROM ${OTHERS}`);
-        if (count === 0) return undefined;
-        return `has ended ${counted(count, 'session')}, and those that begin now stay read-only for good`;
-      },
-      heal: () => alterNewSessions(at, 'RESET default_transaction_read_only'),
-      trial: () => tryWrite(at),
-    }),
-    // A commit that waits for a synchronous standby keeps its locks, and its rows stay invisible. No such standby exists.
-    stall: (at) => ({
-      start: () => alterSystem(at, `SET synchronous_standby_names = '${OWN_NAME}'`),
-      async catch() {
-        const count = await run(at, AWAIT_STALL);
-        if (count === 0) return undefined;
-        // Later commits do not wait, and the stalled ones go on waiting.
-        await alterSystem(at, 'SET synchronous_commit = local');
-        return `has stalled the commit of ${counted(count, 'transaction')}`;
-      },
-      heal: () => alterSystem(at, 'RESET synchronous_standby_names', 'RESET synchronous_commit'),
-      async trial() {
-        const isAwaited = `current_setting('synchronous_standby_names') = '${OWN_NAME}'`;
-        const count = await run(at, `SELECT WHERE ${isAwaited} OR EXISTS (SELECT FROM ${STALLED})`);
-        return count === 0 ? undefined : 'commits wait for a standby';
-      },
-    }),
+    stall: (at) => stallingCommits(at, database()),
     cancel: ending(
       `SELECT pg_cancel_backend(pid) FROM ${OTHERS} AND state = 'active'`,
       'has cancelled',
@@ -120,6 +87,44 @@ export function postgresRefusals(database: () => string): Refusals {
     ),
     terminate: ending(`SELECT pg_terminate_backend(pid) FROM ${OTHERS}`, 'has ended', 'session'),
     full: (at) => takingAllSessions(at, database()),
+  };
+}
+
+/** A commit that waits for a synchronous standby keeps its locks, and its rows stay invisible. No such standby exists. */
+function stallingCommits(at: HostAndPort, database: string): RefusalCommands {
+  let isHealed = false;
+  let releasing: Promise<unknown> | undefined;
+  const alterSystem = async (change: string): Promise<undefined> => {
+    await runStatements(at, database, `ALTER SYSTEM ${change}`, 'SELECT pg_reload_conf()');
+  };
+  const releaseLaterCommits = (pids: string): Promise<void> =>
+    inSession(at, database, async (session) => {
+      await session.query('SET statement_timeout = 0');
+      while (!isHealed) {
+        const error = await session.query(releaseAllBut(pids));
+        if (error !== undefined) throw new Error(textOf(error));
+      }
+    });
+  return {
+    start: () => alterSystem(`SET synchronous_standby_names = '${OWN_NAME}'`),
+    async catch() {
+      const { value: pids } = await runStatements(at, database, AWAIT_STALL);
+      if (!/^\d/.test(pids)) return undefined;
+      // In a script, another fault may stop the server. That ends the stall too.
+      releasing = releaseLaterCommits(pids).catch(() => {});
+      return `has stalled the commit of ${counted(pids.split(',').length, 'transaction')}`;
+    },
+    async heal() {
+      isHealed = true;
+      await releasing;
+      await alterSystem('RESET synchronous_standby_names');
+    },
+    async trial() {
+      const isAwaited = `current_setting('synchronous_standby_names') = '${OWN_NAME}'`;
+      const question = `SELECT WHERE ${isAwaited} OR EXISTS (SELECT FROM ${STALLED})`;
+      const { rowCount } = await runStatements(at, database, question);
+      return rowCount === 0 ? undefined : 'commits wait for a standby';
+    },
   };
 }
 

@@ -1,7 +1,7 @@
 /** Streaming replication of PostgreSQL: the commands that change the role of a server, and the script that copies the primary. */
 import { PRELOAD } from '../../harness/interfaces/service-program.ts';
 import type { Login, Replication, ReplicationStatus } from './description.ts';
-import { inSession, textOf } from './postgres-session.ts';
+import { inSession, OTHERS, runStatements } from './postgres-session.ts';
 
 /** The primary keeps its log for a replica that is behind, and a replica reconnects sooner than after 5 s. Neither changes what is durable. */
 export const REPLICATION_SETTINGS = { wal_keep_size: '1GB', wal_retrieve_retry_interval: '200ms' };
@@ -29,20 +29,35 @@ export function isSynchronous(settings: Readonly<Record<string, string | number>
   return names !== '' && /^(on|true|yes|1|remote_write|remote_apply)$/i.test(`${commit}`);
 }
 
-const run = (at: Login, ...statements: readonly string[]): Promise<string> =>
-  inSession(at, 'postgres', async (session) => {
-    for (const statement of statements) {
-      const error = await session.query(statement);
-      if (error !== undefined) throw new Error(textOf(error));
-    }
-    return session.value;
-  });
+/** It fails unless the server's log is fit for a standby that serves reads. */
+export const REQUIRE_HOT_STANDBY = `DO $$ BEGIN
+  IF current_setting('wal_level') = 'minimal' OR current_setting('hot_standby') = 'off' THEN
+    RAISE 'a standby needs wal_level = replica and hot_standby = on';
+  END IF;
+END $$`;
+
+const REQUIRE_SENDERS = `DO $$ BEGIN
+  IF current_setting('max_wal_senders') = '0' THEN RAISE 'max_wal_senders is 0'; END IF;
+END $$`;
+
+const run = async (at: Login, ...statements: readonly string[]): Promise<string> =>
+  (await runStatements(at, 'postgres', ...statements)).value;
 
 export function postgresReplication(replicas: number, waitsForReplica: boolean): Replication {
   return {
     replicas,
+    fault: 'failover',
     readVariable: 'DATABASE_READ_URL',
     restartsToFollow: true,
+    allowStandby(at) {
+      const changes = Object.entries(REPLICATION_SETTINGS).map(
+        ([name, value]) => `ALTER SYSTEM SET ${name} = '${value}'`,
+      );
+      return run(at, REQUIRE_HOT_STANDBY, REQUIRE_SENDERS, ...changes, 'SELECT pg_reload_conf()');
+    },
+    countSessions: async (at) => Number(await run(at, `SELECT count(*) FROM ${OTHERS}`)),
+    endSessions: async (at) =>
+      Number(await run(at, `SELECT count(pg_terminate_backend(pid)) FROM ${OTHERS}`)),
     follow(at, { host, port }) {
       const password = at.password === undefined ? '' : ` password=${at.password}`;
       const primary = `host=${host} port=${port} user=postgres${password} sslmode=disable gssencmode=disable`;

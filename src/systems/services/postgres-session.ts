@@ -16,6 +16,9 @@ const VALUE_OFFSET = 6;
 /** No commit of the harness waits for its flush, because a checkpoint follows the schema. */
 const OWN_SETTINGS = { application_name: OWN_NAME, synchronous_commit: 'off' };
 
+/** The end of a query that lists the sessions of all clients but the harness. */
+export const OTHERS = `pg_stat_activity WHERE backend_type = 'client backend' AND application_name <> '${OWN_NAME}'`;
+
 export const textOf = (error: Buffer): string =>
   `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
 
@@ -133,4 +136,19 @@ export async function inSession<T>(
   } finally {
     session.close();
   }
+}
+
+/** Runs the statements in one session, and rejects at the first error. Resolves with the result of the last. */
+export function runStatements(
+  at: Login,
+  database: string,
+  ...statements: readonly string[]
+): Promise<Pick<Session, 'rowCount' | 'value'>> {
+  return inSession(at, database, async (session) => {
+    for (const statement of statements) {
+      const error = await session.query(statement);
+      if (error !== undefined) throw new Error(textOf(error));
+    }
+    return session;
+  });
 }

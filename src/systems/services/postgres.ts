@@ -86,13 +86,13 @@ done
 PATH=$folder:$PATH`;
 
 /** The server keeps only a hash of the password. Every client knows the method `password`, and the connection stays on this host. */
-const installScript = (hasReplicas: boolean): string => `${FIND}
+const installScript = (mayReplicate: boolean): string => `${FIND}
 if [ ! -e "$PGDATA" ]; then
   auth=trust
   [ -z "$UMPIRE_PASSWORD" ] || auth=password
   echo "$UMPIRE_PASSWORD" | initdb --no-sync --auth=$auth \${UMPIRE_PASSWORD:+--pwfile=/dev/stdin} \\
     --username=postgres --encoding=UTF8 --locale=C --wal-segsize=1 >/dev/null
-  echo "host all all all $auth${hasReplicas ? '\nhost replication all all $auth' : ''}" >>"$PGDATA/pg_hba.conf"
+  echo "host all all all $auth${mayReplicate ? '\nhost replication all all $auth' : ''}" >>"$PGDATA/pg_hba.conf"
 fi`;
 
 /** A role that the schema has made without a password could not log in otherwise. */
@@ -134,8 +134,8 @@ function orphanNoteOf(orphans: readonly Orphan[], maxConnections: number): strin
  * because the server would otherwise wait for all clients to leave.
  */
 const startScript = (
-  hasReplicas: boolean,
-): string => `${installScript(hasReplicas)}${hasReplicas ? CLONE : ''}
+  mayReplicate: boolean,
+): string => `${installScript(mayReplicate)}${mayReplicate ? CLONE : ''}
 rm -f "$PGDATA/postmaster.pid"
 [ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec postgres -k '' "$@"
 postgres -k '' "$@" &
@@ -200,6 +200,7 @@ export function postgres(
   });
   const { image, migrate, schema = '', settings = {}, replicas = 0, pooler } = options;
   const hasReplicas = replicas > 0;
+  const mayReplicate = image === undefined;
   const all = {
     ...(mayStoreData() ? {} : LOG_WITHOUT_ROWS),
     ...(hasReplicas && REPLICATION_SETTINGS),
@@ -208,7 +209,7 @@ export function postgres(
   const flags = Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   let database = 'postgres';
   let migrated: { readonly dump: string; readonly version: string } | undefined;
-  const { failover, stall, ...refusals } = postgresRefusals(() => database);
+  const { stall, ...refusals } = postgresRefusals(() => database);
   const empty: Omit<ServiceDescription, 'image'> = {
     port: 5432,
     protocol: postgresProtocol,
@@ -223,18 +224,16 @@ export function postgres(
         : orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
     refusals: {
       ...refusals,
-      // The read-only sessions would be those of the pooler, which no application can close.
-      ...(pooler === undefined && { failover }),
       // This fault needs the setting for itself.
       ...(!(hasReplicas && 'synchronous_standby_names' in settings) && { stall }),
     },
     stepped: {
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
-      installScript: installScript(hasReplicas),
+      installScript: installScript(mayReplicate),
       stopSignal: 'SIGINT',
     },
     program: ({ host, port, password = '' }: Login) => ({
-      command: ['sh', '-c', startScript(hasReplicas), 'sh', ...flags, '-h', host, '-p', `${port}`],
+      command: ['sh', '-c', startScript(mayReplicate), 'sh', ...flags, '-h', host, '-p', `${port}`],
       environment: {
         PGDATA: `${image === undefined ? '.' : MOUNT}/data/main`,
         UMPIRE_PASSWORD: password,
@@ -248,7 +247,7 @@ export function postgres(
   };
   const described = describedService(options, {
     ...empty,
-    replication: hasReplicas ? postgresReplication(replicas, isSynchronous(settings)) : undefined,
+    replication: postgresReplication(replicas, isSynchronous(settings)),
     pooler: pooler && pgbouncer(pooler, empty),
     dataVersion: () => migrated?.version,
     async prepare(at: Login) {

@@ -36,9 +36,9 @@ export async function startRealCluster(
   const allLinks: RealLinks[] = [];
 
   async function addServer(name: string, own: Description): Promise<RealService> {
-    // Each server may become the primary, and then lose its power. Only the cluster has links to the nodes.
+    // Each replica may become the primary, and then lose its power. Only the cluster has links to the nodes.
     const losesPower =
-      own.replication !== undefined || name === run.name ? run.cluster[diskSetting(run.name)] : 0;
+      own.replication?.replicas || name === run.name ? run.cluster[diskSetting(run.name)] : 0;
     const cluster = { ...run.cluster, nodes: 0, [diskSetting(name)]: losesPower ?? 0 };
     const print = (line: string): void => run.print(name === run.name ? line : `[${name}] ${line}`);
     const server = await startService({ ...own, image: undefined }, host, {
@@ -66,6 +66,7 @@ export async function startRealCluster(
         reads ? together(writes.linkOf(node), reads.linkOf(node)) : writes.linkOf(node),
       readAddressOf: (node) => (reads ?? writes).linkOf(node),
       users: (done) => done([...new Set(allLinks.flatMap(({ users }) => [...users]))]),
+      moveTo: (server) => writes.moveTo(server),
       gather: (limitMs) => writes.gather(limitMs),
       refuse: () => writes.refuse(),
       accept: (done) => writes.accept(done),

@@ -69,6 +69,10 @@ export class RealLinks {
     return this.#links[node - 1] as ServiceLink & HostAndPort;
   }
 
+  moveTo({ host, port }: HostAndPort): void {
+    for (const proxy of this.#proxies) proxy.retarget(host, port);
+  }
+
   gather(limitMs: number): () => void {
     const gathering = new Gathering(this.#proxies, limitMs);
     this.#gathering = gathering;

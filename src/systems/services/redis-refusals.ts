@@ -30,10 +30,11 @@ export function authOf(
 
 type Send = (at: HostAndPort, ...commands: readonly string[]) => Promise<string[]>;
 
-/** Both functions resolve with the lines of all replies. `run` rejects if one of them is an error. */
+/** `ask` and `run` resolve with the lines of all replies. `run` rejects if one of them is an error. */
 export function redisCommands(requirepass?: string | number): {
   readonly ask: Send;
   readonly run: Send;
+  readonly endSessions: (at: HostAndPort) => Promise<number>;
 } {
   const ask = async (at: HostAndPort, ...commands: readonly string[]): Promise<string[]> => {
     const all = [...authOf(at, requirepass), ...commands, 'QUIT', ''];
@@ -47,11 +48,11 @@ export function redisCommands(requirepass?: string | number): {
     if (error !== undefined) throw new Error(error);
     return lines;
   };
-  return { ask, run };
+  return { ask, run, endSessions: async (at) => sumOf(await run(at, ...END_SESSIONS)) };
 }
 
 export function redisRefusals(requirepass?: string | number): Refusals {
-  const { ask, run } = redisCommands(requirepass);
+  const { ask, run, endSessions } = redisCommands(requirepass);
   const trialFor = (at: HostAndPort, code: string) => async (): Promise<string | undefined> => {
     const error = errorIn(await ask(at, TRIAL));
     return error?.startsWith(code) === true ? error : undefined;
@@ -66,7 +67,7 @@ export function redisRefusals(requirepass?: string | number): Refusals {
     failover: (at) => ({
       start: () => run(at, DEMOTE).then(() => undefined),
       async catch() {
-        const count = sumOf(await run(at, ...END_SESSIONS));
+        const count = await endSessions(at);
         return count === 0 ? undefined : `is a replica, and has ended ${counted(count, 'session')}`;
       },
       heal: () => run(at, ...PROMOTE, ...END_SESSIONS),
@@ -84,7 +85,7 @@ export function redisRefusals(requirepass?: string | number): Refusals {
     }),
     terminate: (at) => ({
       async start() {
-        const count = sumOf(await run(at, ...END_SESSIONS));
+        const count = await endSessions(at);
         return count === 0 ? undefined : `has ended ${counted(count, 'session')}`;
       },
     }),

@@ -2,6 +2,9 @@
 import type { Replication, ReplicationStatus } from './description.ts';
 import { redisCommands } from './redis-refusals.ts';
 
+/** Writes go on after this time, should the harness never release them. */
+const HOLD_MS = 300_000;
+
 function roleIn(info: Readonly<Record<string, string>>): ReplicationStatus['role'] {
   if (info.role === 'master') return 'primary';
   // After a full copy, a replica has a valid append-only file only when it has rewritten that file.
@@ -10,13 +13,22 @@ function roleIn(info: Readonly<Record<string, string>>): ReplicationStatus['role
 }
 
 export function redisReplication(replicas: number, requirepass?: string | number): Replication {
-  const { run } = redisCommands(requirepass);
+  const { run, endSessions } = redisCommands(requirepass);
   return {
     replicas,
+    fault: 'switchover',
     readVariable: 'REDIS_READ_URL',
     restartsToFollow: false,
     follow: (at, { host, port }) => run(at, `REPLICAOF ${host} ${port}`),
     promote: (at) => run(at, 'REPLICAOF NO ONE'),
+    holdWrites: (at, isHeld) =>
+      run(at, isHeld ? `CLIENT PAUSE ${HOLD_MS} WRITE` : 'CLIENT UNPAUSE'),
+    endSessions,
+    async countSessions(at) {
+      // The list also has the links of the replication, and the session that asks.
+      const lines = await run(at, 'CLIENT LIST');
+      return lines.filter((line) => /^id=.* flags=[^MS ]* /.test(line)).length - 1;
+    },
     async statusOf(at) {
       const lines = await run(at, 'INFO replication', 'INFO persistence');
       const info = Object.fromEntries(lines.map((line) => line.split(':')));

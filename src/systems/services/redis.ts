@@ -125,7 +125,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
     protocol: redisProtocol,
     variable: 'REDIS_URL',
     refusals: redisRefusals(settings.requirepass),
-    replication: replicas > 0 ? redisReplication(replicas, settings.requirepass) : undefined,
+    replication: redisReplication(replicas, settings.requirepass),
     makePassword: () => (own === undefined && !hasOwnUsers ? randomPassword() : own || undefined),
     keepAliveMs: async () => 1000 * Number(settings['tcp-keepalive'] ?? 300) || undefined,
     durabilityNote: durabilityNoteOf(settings),
@@ -137,7 +137,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
         'protected-mode': 'no',
         requirepass,
         // A stock primary waits 5 s for further replicas before it sends its data.
-        ...(replicas > 0 && {
+        ...(image === undefined && {
           masterauth: settings.requirepass ?? requirepass,
           'repl-diskless-sync-delay': 0,
         }),

@@ -16,7 +16,7 @@ export interface Server extends ServiceProgram, Login {
 
 export interface Addresses {
   /** It leads to the primary. */
-  readonly primary: MovableAddress;
+  readonly primary: Pick<MovableAddress, 'moveTo'>;
   /** It leads the replicas to the primary. */
   readonly replication: MovableAddress;
   /** One for each replica. */
@@ -28,6 +28,8 @@ const POLL_MS = 50;
 const STATUS_MS = 2000;
 const POLLS_PER_GOAL = 100;
 const CATCH_UP_MS = 15_000;
+/** A server that answers so often without serving has failed to start. */
+const START_POLLS = 2400;
 
 export function* operate<T>(server: ServiceProgram, run: (at: Login) => Promise<T>): Task<T> {
   const answer = yield* until<{ readonly value: T } | { readonly error: unknown }>((done) =>
@@ -47,7 +49,11 @@ function* awaitThat(timers: Timers, server: ServiceProgram, holds: () => Task<bo
 }
 
 export function awaitServing(timers: Timers, server: ServiceProgram): Task {
-  return awaitThat(timers, server, () => until((done) => server.isServing(done)));
+  let polls = 0;
+  return awaitThat(timers, server, () => {
+    if (++polls > START_POLLS) throw new Error('it does not serve');
+    return until((done) => server.isServing(done));
+  });
 }
 
 export class ReplicaSet {
@@ -99,20 +105,15 @@ export class ReplicaSet {
 
   /** Returns what it has done. `onReplaced` is called when the old primary can acknowledge nothing more. */
   *promote(lagMs: number, onReplaced: () => void): Task<string> {
-    const { primary, replication } = this.#addresses;
+    const { replication } = this.#addresses;
     const old = this.#primary;
     replication.setCut(true);
     try {
       if (this.#following().length === 0) throw new Error('no replica is left to promote');
       yield* sleep(this.#timers, lagMs);
       if (!this.#stopped.has(old)) yield* this.#change(old, { action: 'kill' });
-      const next = yield* this.#mostAdvanced();
-      yield* operate(next, (at) => this.#replication.promote(at));
-      this.#primary = next;
-      this.#replicas[this.#replicas.indexOf(next)] = old;
+      yield* this.#promote(yield* this.#mostAdvanced());
       this.#deposed.push(old);
-      primary.moveTo(next);
-      replication.moveTo(next);
     } finally {
       replication.setCut(false);
       onReplaced();
@@ -120,6 +121,38 @@ export class ReplicaSet {
     // The last bytes of the old primary may still reach the other replicas.
     for (const replica of this.#following()) yield* this.#follow(replica);
     return `has promoted ${this.#primary.name}, after ${old.name} had been cut off from ${counted(this.#replicas.length, 'replica')} for ${lagMs} ms and killed`;
+  }
+
+  /** A replica that follows the primary. */
+  standby(): Server {
+    const [first] = this.#following();
+    if (first === undefined) throw new Error('no replica follows the primary');
+    return first;
+  }
+
+  /** The primary and this replica exchange their roles. No write is lost, and no session ends. */
+  *switchTo(next: Server): Task {
+    const old = this.#primary;
+    const { host, port } = this.#addresses.replication;
+    const holdWrites = (isHeld: boolean): Task<unknown> =>
+      operate(old, async (at) => await this.#replication.holdWrites?.(at, isHeld));
+    yield* holdWrites(true);
+    try {
+      yield* this.#awaitCatchUp(next);
+      yield* this.#promote(next);
+      yield* operate(old, (at) => this.#replication.follow(at, { host, port }));
+    } finally {
+      yield* holdWrites(false);
+    }
+    yield* this.#awaitCatchUp(old);
+  }
+
+  *#promote(next: Server): Task {
+    yield* operate(next, (at) => this.#replication.promote(at));
+    this.#replicas[this.#replicas.indexOf(next)] = this.#primary;
+    this.#primary = next;
+    this.#addresses.primary.moveTo(next);
+    this.#addresses.replication.moveTo(next);
   }
 
   *rejoin(): Task {

@@ -1,13 +1,14 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
 
 import { messageOf } from '../../base/thrown.ts';
+import type { FaultKind } from '../../harness/interfaces/fault-kind.ts';
 import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
 import type { ServiceProgram, SteppedProgram } from '../../harness/interfaces/service-program.ts';
 import { NO_SERVICE, type UsedService } from '../../harness/interfaces/used-service.ts';
 import type { QueryAnswer, Resume, ServiceEnd } from '../../harness/interfaces/used-services.ts';
 import {
-  REFUSALS,
-  REPLICA_FAULTS,
+  ALL_SERVICE_FAULTS,
+  faultsWith,
   SERVICE_FAULTS,
   type ServiceFault,
   serviceFault,
@@ -67,7 +68,6 @@ export const SETTINGS: Rule = [
   'an object of strings and numbers',
   (value) => value?.constructor === Object && Object.values(value).every(isSetting),
 ];
-const DATABASE_FAULTS = [...SERVICE_FAULTS, ...REFUSALS, ...REPLICA_FAULTS];
 const someOf = (faults: readonly ServiceFault[]): Rule => [
   `a list of some of ${faults.join(', ')}`,
   (value) => Array.isArray(value) && value.every((one) => faults.includes(one)),
@@ -76,7 +76,7 @@ const MOST_REPLICAS = 4;
 export const DATABASE_RULES: Readonly<Record<keyof CommonServiceOptions | 'replicas', Rule>> = {
   image: TEXT,
   replicas: whole(0, MOST_REPLICAS),
-  faults: someOf(DATABASE_FAULTS),
+  faults: someOf(ALL_SERVICE_FAULTS),
 };
 
 /**
@@ -108,16 +108,21 @@ export function describedService(
   description: Description,
 ): UsedService<ServiceAccess, SimulatedServer> {
   const { port, program, urlOf, refusals, replication, pooler } = description;
-  const possible = [
-    ...SERVICE_FAULTS,
-    ...REFUSALS.filter((fault) => refusals?.[fault]),
-    ...(replication ? REPLICA_FAULTS : []),
-  ];
+  const hasReplicas = (replication?.replicas ?? 0) > 0;
+  // The sessions on a standby would be those of the pooler, which no application can close.
+  const standbyFor = pooler === undefined ? replication?.fault : undefined;
+  const possible = faultsWith({ refusals, standbyFor, replicas: hasReplicas });
   const faults = asked ?? possible;
+  const kindOf = (name: string, fault: ServiceFault): FaultKind => {
+    const kind = serviceFault(name, fault, refusals);
+    // Few Redis clients survive it by default, and only a hosted server with a replica does this.
+    const isRare = fault === 'switchover' && !hasReplicas && asked === undefined;
+    return isRare ? { ...kind, tags: [...(kind.tags ?? []), 'on-request'] } : kind;
+  };
   checkArgument('faults of this service', faults, someOf(possible));
-  const isCluster = replication !== undefined || pooler !== undefined;
-  if (isCluster && image !== undefined) {
-    const option = replication ? 'replicas' : 'pooler';
+  const isCluster = replication !== undefined && image === undefined;
+  if ((hasReplicas || pooler !== undefined) && image !== undefined) {
+    const option = hasReplicas ? 'replicas' : 'pooler';
     throw new TypeError(
       `\`${option}\` cannot be combined with \`image\`. Leave \`image\` out, and install the server on this host`,
     );
@@ -165,8 +170,8 @@ export function describedService(
   };
   return {
     variable: description.variable,
-    readVariable: replication?.readVariable,
-    faults: (name) => faults.map((fault) => serviceFault(name, fault, refusals)),
+    readVariable: hasReplicas ? replication?.readVariable : undefined,
+    faults: (name) => faults.map((fault) => kindOf(name, fault)),
     whyNotIn(world) {
       if (world === 'namespace' && image !== undefined)
         return 'network namespaces have no route to its container';

@@ -25,21 +25,26 @@ export function simulateCluster<Access, Controls>(
       return server;
     },
     addAddress: (servers) => now(site.addAddress(servers)),
-    linkNodes({ write, readOf, servers }) {
-      const { linkOf, users } = site.linksTo(servers);
+    linkNodes({ readOf, servers }) {
+      const entrance = site.addAddress(servers);
+      const { host, port } = entrance;
       return now({
-        linkOf: (node) => ({ ...linkOf(node), ...write }),
-        readAddressOf: readOf ?? (() => write),
-        users,
+        linkOf: (node) => ({ ...site.linksTo(servers).linkOf(node), host, port }),
+        readAddressOf: readOf ?? (() => ({ host, port })),
+        moveTo: entrance.moveTo,
+        users: (done) => site.linksTo(servers).users(done),
       });
     },
   };
   let failure: string | undefined;
+  let onStarted: ((isServing: boolean) => void) | undefined;
   const notYet = (): never => {
     throw new Error(`the service ${name} has not started`);
   };
   const service: SimulatedService<Access, Controls> = {
-    isServing: (done) => site.schedule(0, () => done(false)),
+    isServing(done): void {
+      onStarted = done;
+    },
     failure: () => failure,
     accessOf: notYet,
     controls: notYet,
@@ -47,6 +52,7 @@ export function simulateCluster<Access, Controls>(
   start(startCluster(clusterSite, name, description), (outcome) => {
     if (outcome.state === 'returned') Object.assign(service, complete(outcome.value));
     if (outcome.state === 'failed') failure = messageOf(outcome.error);
+    onStarted?.(failure === undefined);
   });
   return service;
 }

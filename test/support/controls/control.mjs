@@ -45,16 +45,16 @@ function onService(environment, { serviceStartMs = 0 }) {
   return defineSystem({ module: here('client.mjs'), uses: { db }, environment });
 }
 
-const inDatabase = (make, module = 'database.mjs') => (environment) => [
-  defineSystem({ module: here(module), uses: { db: make() }, environment }),
+const inDatabase = (make, module = 'database.mjs') => (environment, { database }) => [
+  defineSystem({ module: here(module), uses: { db: make(database) }, environment }),
   { draw: (_, id) => ({ f: 'add', value: id }), final: [{ f: 'read' }], check: checkSetFull },
 ];
 
 const systems = {
   register,
-  postgres: inDatabase(() => postgres({ schema: 'CREATE TABLE numbers (n INT)' })),
+  postgres: inDatabase((options) => postgres({ schema: 'CREATE TABLE numbers (n INT)', ...options })),
   redis: inDatabase(redis),
-  cursor: inDatabase(() => postgres({ schema: 'CREATE TABLE events (id SERIAL PRIMARY KEY, n INT)' }), 'cursor.mjs'),
+  cursor: inDatabase((options) => postgres({ schema: 'CREATE TABLE events (id SERIAL PRIMARY KEY, n INT)', ...options }), 'cursor.mjs'),
   lease: (environment) => [
     defineSystem({ module: here('lease.mjs'), uses: { db: redis() }, environment }),
     {
@@ -76,7 +76,7 @@ const systems = {
 };
 
 export function control(row) {
-  const { sabotage, startMs, workMs, leader, callLimitMs, bug, system: name, script, members } = row;
-  const [system, definition] = systems[name]({ CONTROL: JSON.stringify({ sabotage, startMs, workMs, leader, callLimitMs, bug }) }, row);
+  const { sabotage, startMs, workMs, leader, callLimitMs, bug, beginsReadWrite, system: name, script, members } = row;
+  const [system, definition] = systems[name]({ CONTROL: JSON.stringify({ sabotage, startMs, workMs, leader, callLimitMs, bug, beginsReadWrite }) }, row);
   return defineWorkload(system, { name, pauseMs: 150, ...definition, ...(script && { script }), ...members });
 }

@@ -1,8 +1,9 @@
 // A set in PostgreSQL or Redis. In Redis a worker moves each number from a queue. With the `bug` exits, an error reply ends it.
 // With the `bug` keeps a read-only session, only a broken connection leaves the pool.
+// With `beginsReadWrite`, it overrides each setting that would make a session read-only.
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { bug } = JSON.parse(process.env.CONTROL);
+const { bug, beginsReadWrite } = JSON.parse(process.env.CONTROL);
 let set;
 
 function failed(error) {
@@ -19,14 +20,20 @@ async function inPostgres(connectionString) {
   }
   const write = bug === 'keeps a read-only session' ? queryAndKeep : pool.query.bind(pool);
   return {
-    add: (n) => write('INSERT INTO numbers VALUES ($1)', [n]),
+    async add(n) {
+      const added = beginsReadWrite ? write(`SET TRANSACTION READ WRITE; INSERT INTO numbers VALUES (${n})`) : write('INSERT INTO numbers VALUES ($1)', [n]);
+      await added.catch((error) => {
+        if (bug !== 'hides the error of a standby' || error.code !== '0A000') throw error;
+      });
+    },
     read: async () => (await pool.query('SELECT n FROM numbers')).rows.map(({ n }) => n),
   };
 }
 
 async function inRedis(url) {
   const { Redis } = await import('ioredis');
-  const [client, blocking] = [0, 1].map(() => new Redis(url).on('error', () => {}));
+  const reconnectOnError = ({ message }) => bug !== 'stays with the old primary' && bug !== 'exits' && message.startsWith('READONLY');
+  const [client, blocking] = [0, 1].map(() => new Redis(url, { reconnectOnError }).on('error', () => {}));
   void (async () => {
     while (bug !== 'has no worker') await blocking.brpoplpush('queue', 'done', 5).catch((error) => sleep(100, failed(error)));
   })();

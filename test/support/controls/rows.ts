@@ -114,6 +114,7 @@ const faults = [
   ...REFUSALS.flatMap((name) =>
     databasesWith(name).map((system) => [system, { name: `db-${name}` }]),
   ),
+  ['redis', { name: 'db-switchover' }],
 ];
 
 export const faultRows = WORLDS.flatMap((world) =>
@@ -153,7 +154,24 @@ export const applicationRows = [
   {
     system: 'postgres',
     bug: 'keeps a read-only session',
+    beginsReadWrite: true,
     script: [{ fault: 'db-failover', afterMs: 500, forMs: 1000 }],
+    members: { progressMs: 5000 },
+    timeLimitMs: 3000,
+    sentence: /^Unavailable/,
+  },
+  {
+    system: 'postgres',
+    bug: 'hides the error of a standby',
+    beginsReadWrite: true,
+    script: [{ fault: 'db-read-only', afterMs: 500, forMs: 1000 }],
+    timeLimitMs: 3000,
+    sentence: /^Acknowledged write lost/,
+  },
+  {
+    system: 'redis',
+    bug: 'stays with the old primary',
+    script: [{ fault: 'db-switchover', afterMs: 500, forMs: 1000 }],
     members: { progressMs: 5000 },
     timeLimitMs: 3000,
     sentence: /^Unavailable/,
@@ -161,6 +179,7 @@ export const applicationRows = [
   {
     system: 'cursor',
     bug: 'skips a row that commits late',
+    database: { settings: { synchronous_commit: 'on' } },
     script: [1, 2, 3].map(() => ({ fault: 'db-stall', afterMs: 200, forMs: 800 })),
     timeLimitMs: 4000,
     sentence: /^Acknowledged write lost/,
