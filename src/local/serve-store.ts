@@ -1,9 +1,11 @@
 /**
  * A web server over a store, for this host alone: it listens on loopback, answers only requests that name
  * it by a loopback name (a page elsewhere could otherwise have its own name resolve to here), only GET,
- * and only files of stored runs. Every page forbids itself to load anything from anywhere else.
+ * and only files of stored runs. Every page forbids itself to load anything from anywhere else. Other users
+ * of this host can connect too, so a request needs the random token of the printed address.
  */
 
+import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import {
   createServer,
@@ -56,9 +58,10 @@ const REPORT_POLICY =
 /** `port` 0 takes any. Throws EnvironmentError where the port is taken. */
 export async function serveStore(root: string, port: number): Promise<StoreServer> {
   const store = new Store(resolve(root));
+  const token = randomBytes(16).toString('hex');
   const server = createServer((request, response) => {
     try {
-      answer(resolve(root), store, request, response);
+      if (admit(token, request, response)) answer(resolve(root), store, request, response);
     } catch (error) {
       fail(response, error);
     }
@@ -67,7 +70,7 @@ export async function serveStore(root: string, port: number): Promise<StoreServe
   const address = server.address();
   if (typeof address !== 'object' || address === null) throw new Error('the server has no address');
   return {
-    url: `http://${LOOPBACK}:${address.port}/`,
+    url: `http://${LOOPBACK}:${address.port}/?token=${token}`,
     close: () =>
       new Promise((closed) => {
         server.close(() => closed());
@@ -93,17 +96,34 @@ function listen(server: Server, port: number): Promise<void> {
   });
 }
 
+/** Refuses a request that may not see the store, and returns false then. Links have no token, so a browser keeps it in a cookie. */
+function admit(token: string, request: IncomingMessage, response: ServerResponse): boolean {
+  const refusal = whyFromWebPage(request);
+  if (refusal !== undefined) {
+    sendMessage(response, 403, `This store is served only to this host: ${refusal}.`);
+    return false;
+  }
+  // A browser shares its cookies between all ports of a host.
+  const name = `umpire-${request.socket.localPort}`;
+  const offered = [
+    new URL(request.url ?? '/', `http://${LOOPBACK}`).searchParams.get('token'),
+    new URLSearchParams(request.headers.cookie?.replaceAll('; ', '&')).get(name),
+  ].map((text) => Buffer.from(text ?? ''));
+  const expected = Buffer.from(token);
+  if (!offered.some((one) => one.length === expected.length && timingSafeEqual(one, expected))) {
+    sendMessage(response, 403, 'Open the address that the command printed, with its token.');
+    return false;
+  }
+  response.setHeader('Set-Cookie', `${name}=${token}; Path=/; HttpOnly; SameSite=Strict`);
+  return true;
+}
+
 function answer(
   root: string,
   store: Store,
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
-  const refusal = whyFromWebPage(request);
-  if (refusal !== undefined) {
-    sendMessage(response, 403, `This store is served only to this host: ${refusal}.`);
-    return;
-  }
   if (request.method !== 'GET' && request.method !== 'HEAD') {
     sendMessage(response, 405, 'This server accepts only GET and HEAD requests.');
     return;

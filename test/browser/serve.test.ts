@@ -71,17 +71,21 @@ function get(
   method = 'GET',
 ): Promise<{ status: number; text: string; policy: string }> {
   return new Promise((done, failed) => {
-    const { hostname, port } = new URL(server.url);
-    const asked = request({ hostname, port, path, headers, method }, (response) => {
-      let text = '';
-      response.on('data', (chunk: Buffer) => {
-        text += chunk.toString();
-      });
-      response.on('end', () => {
-        const policy = String(response.headers['content-security-policy']);
-        done({ status: response.statusCode ?? 0, text, policy });
-      });
-    });
+    const { hostname, port, searchParams } = new URL(server.url);
+    const cookie = `other=1; umpire-${port}=${searchParams.get('token')}`;
+    const asked = request(
+      { hostname, port, path, headers: { cookie, ...headers }, method },
+      (response) => {
+        let text = '';
+        response.on('data', (chunk: Buffer) => {
+          text += chunk.toString();
+        });
+        response.on('end', () => {
+          const policy = String(response.headers['content-security-policy']);
+          done({ status: response.statusCode ?? 0, text, policy });
+        });
+      },
+    );
     asked.on('error', failed);
     asked.end();
   });
@@ -134,6 +138,14 @@ describe('the server of the store', () => {
     expect(new URL(server.url).hostname).toBe('127.0.0.1');
   });
 
+  it('shows nothing without the token of its address', async () => {
+    const history = '/run/simulation-register/2026-01-01T000000.000/history.ndjson';
+    const stranger = { cookie: '' };
+    for (const path of ['/', history, `${history}?token=${'0'.repeat(32)}`])
+      expect((await get(path, stranger)).status).toBe(403);
+    expect((await get(history + new URL(server.url).search, stranger)).status).toBe(200);
+  });
+
   it('says in one sentence that a port is in use', async () => {
     const port = Number(new URL(server.url).port);
     await expect(serveStore(root, port)).rejects.toMatchObject({
@@ -181,7 +193,8 @@ describe.skipIf(chromiumPath === undefined)('the store in a browser', () => {
       view.on('pageerror', (error) => complaints.push(String(error)));
       view.on('request', (sent) => {
         const url = sent.url();
-        if (!url.startsWith(server.url) && !/^(data|blob):/.test(url)) foreign.push(url);
+        if (!url.startsWith(new URL('/', server.url).href) && !/^(data|blob):/.test(url))
+          foreign.push(url);
       });
       await view.goto(server.url);
       const boxes = async (selector: string) =>
@@ -222,7 +235,7 @@ describe.skipIf(chromiumPath === undefined)('the store in a browser', () => {
     await view.goto(server.url);
     await follow(view, 'p:has-text("Shrunk to") >> text=/shrunk$/');
     await follow(view, 'text=All runs');
-    expect(view.url()).toBe(server.url);
+    expect(view.url()).toBe(new URL('/', server.url).href);
     await follow(view, 'p:has-text("Shrunk to") >> text=compare');
     expect(await view.locator('#summary li').allTextContents()).toEqual([
       'Both runs have the same verdict: Violation.',
