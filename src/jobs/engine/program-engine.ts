@@ -106,9 +106,19 @@ export function programEngine(
     return { ...run, result: { ...run.result, reasons } };
   }
 
-  /** A run that fails after a program did not get its native addon says nothing about the system. It is repeated to be refused there. */
+  /**
+   * A run that fails after a program did not get its native addon says nothing about the system. It is repeated to be refused there.
+   * A pass is one of the program's fallback, and says so.
+   */
   function withoutBlame(run: SimulationRun, task: SimulationTask): SimulationRun {
-    if (world?.hasLack !== true || ['pass', 'unknown'].includes(run.result.verdict)) return run;
+    const { result } = run;
+    const lack = world?.lack;
+    if (lack === undefined || result.verdict === 'unknown') return run;
+    if (result.verdict === 'pass') {
+      const reason = `not tested: ${lack}. To test the addon, use --world process`;
+      const sentence = `${result.sentence} The program ran without its native addon.`;
+      return { ...run, result: { ...result, sentence, reasons: [reason, ...result.reasons] } };
+    }
     refusesLack = true;
     try {
       return engine.simulate(task);

@@ -62,6 +62,18 @@ test.each([
   expect(readFileSync(join(folder, 'store/latest/history.ndjson'), 'utf8')).toContain(answer);
 });
 
+test('a pass says that it was without the addon', async () => {
+  const folder = project(`import { createRequire } from 'node:module';
+    try { createRequire(import.meta.url)('./addon.node') } catch {}
+    export const ping = () => 1;`);
+  writeFileSync(join(folder, 'addon.node'), '');
+  const { exitCode, output } = await runCalm(folder);
+  expect([exitCode, output]).toEqual([
+    0,
+    expect.stringMatching(/without its native.*addon\.node/s),
+  ]);
+});
+
 test.each([
   ['addon.node', 5, /native addon.*simulatedModules/s],
   ['node_modules/bufferutil/addon.node', 1, /it holds/],

@@ -135,9 +135,9 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     }));
   }
 
-  /** True if a program did not get something that it may have needed. */
-  get hasLack(): boolean {
-    return this.#site.lack !== undefined;
+  /** What a program did not get, and may have needed. */
+  get lack(): string | undefined {
+    return this.#site.lack;
   }
 
   #drive(isDone: () => boolean): string | undefined {
