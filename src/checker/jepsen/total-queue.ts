@@ -5,11 +5,11 @@
  * violation. Jepsen: checker/total-queue.
  *
  * A dequeue without an answer may have removed a value that no client got. So as many acknowledged values may be missing
- * as there are such dequeues, unless the queue promises to deliver these values again (`isRedelivered`).
+ * as there are such dequeues, unless the queue promises to deliver these values again. Only `isRedelivered` can decide that.
  * If the queue was not drained at the end, it may still hold the missing values, and the verdict is left open.
  */
 
-import { formatCount } from '../../base/counted.ts';
+import { counted, formatCount } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { checkOptions, FLAG } from '../options.ts';
@@ -31,7 +31,7 @@ import {
 export interface TotalQueueOptions {
   /** True if a value may come out only once. */
   readonly isOnce?: boolean;
-  /** True if the queue delivers a value again when its dequeue got no answer. */
+  /** True if the queue delivers a value again when its dequeue got no answer. Without it, such a missing value gives `unknown`. */
   readonly isRedelivered?: boolean;
 }
 
@@ -58,7 +58,7 @@ export function checkTotalQueue(
 
 function judgeTotalQueue(
   operations: readonly Operation[],
-  { isOnce = false, isRedelivered = false }: TotalQueueOptions = {},
+  { isOnce = false, isRedelivered }: TotalQueueOptions = {},
 ): CheckResult {
   const findings = new Findings();
   const flows = new Map<string, Flow>();
@@ -104,6 +104,12 @@ function judgeTotalQueue(
   const excuses = isRedelivered ? { dequeue: 0, drain: 0 } : unanswered;
   const all = [...flows.values()];
   judgeMissing(findings, all, excuses, isLeftUndrained(operations, all));
+  const missing = all.reduce((sum, flow) => sum + missingOf(flow), 0);
+  if (isRedelivered === undefined && missing > 0 && missing <= unanswered.dequeue) {
+    findings.leaveOpen(
+      `dequeues without a response may have taken the ${counted(missing, 'missing value')}. Set \`isRedelivered\` to true if the queue must deliver such a value again, and otherwise to false`,
+    );
+  }
   for (const [name, flow] of flows) judgeFlow(findings, name, flow, isOnce);
   return findings.result('total-queue', 'attempted values', 'Every acknowledged value came out');
 }

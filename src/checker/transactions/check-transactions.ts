@@ -22,7 +22,7 @@ export function checkRwRegister(
   history: History,
   options: TransactionOptions = {},
 ): TransactionVerdict {
-  return admitted('rw-register', history, (part) => judgeRegisters(part, options));
+  return admitted('rw-register', history, atLevel(judgeRegisters, options));
 }
 
 /**
@@ -42,7 +42,21 @@ export function checkListAppend(
   history: History,
   options: TransactionOptions = {},
 ): TransactionVerdict {
-  return admitted('list-append', history, (part) => judgeLists(part, options));
+  return admitted('list-append', history, atLevel(judgeLists, options));
+}
+
+/** Most databases do not promise the highest level. So without `level`, an anomaly counts only if every level forbids it. */
+function atLevel(judge: typeof judgeLists, options: TransactionOptions): Judge {
+  return (history) => {
+    const found = judge(history, options);
+    if (options.level !== undefined || found.verdict !== 'invalid') return found;
+    if (judge(history, { ...options, level: 'read-uncommitted' }).verdict === 'invalid')
+      return found;
+    const [first] = found.anomalies;
+    const anomaly = first === undefined ? 'an anomaly' : `the anomaly ${first.name}`;
+    const why = `the history has ${anomaly}, which some isolation levels allow. Set \`level\` to the level that the database promises`;
+    return { ...found, verdict: 'unknown', anomalies: [], why };
+  };
 }
 
 function admitted(

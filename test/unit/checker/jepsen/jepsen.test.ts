@@ -120,7 +120,14 @@ describe('total-queue', () => {
       ];
       return checkTotalQueue(pairOperations(entries(...puts, ...taken)), options);
     };
-    expect(judge(['a'], 'dequeue')).toMatchObject({ verdict: 'not-exercised', anomalies: [] });
+    expect(judge(['a'], 'dequeue')).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('isRedelivered'),
+    });
+    expect(judge(['a'], 'dequeue', { isRedelivered: false })).toMatchObject({
+      verdict: 'not-exercised',
+      anomalies: [],
+    });
     expect(judge(['a'], 'dequeue', { isRedelivered: true }).verdict).toBe('violation');
     expect(kinds(judge(['a', 'b'], 'dequeue'))).toEqual(['value-lost', 'value-lost']);
     expect(judge(['a', 'b'], 'drain').verdict).toBe('unknown');

@@ -20,6 +20,7 @@ interface Case {
   readonly isOfLists?: boolean;
 }
 
+const strict = { level: 'strict-serializable' } as const;
 const snapshots = { level: 'snapshot-isolation' } as const;
 const sessions = { ...snapshots, order: 'session' } as const;
 
@@ -34,11 +35,11 @@ const cases: Readonly<Record<string, Case>> = {
   'txn-half-and-half': { options: { level: 'serializable' }, name: 'fractured-read' },
   'txn-long-fork': { options: snapshots, name: 'long-fork' },
   'txn-long-fork-lists': { options: snapshots, name: 'long-fork', isOfLists: true },
-  'txn-lost-in-real-time': { options: {}, name: 'stale-read' },
+  'txn-lost-in-real-time': { options: strict, name: 'stale-read' },
   'txn-lost-update': { options: snapshots, name: 'lost-update' },
   'txn-null-written': { options: { level: 'serializable' }, name: undefined },
   'txn-session-goes-back': { options: sessions, name: 'stale-read' },
-  'txn-stale-read': { options: {}, name: 'stale-read' },
+  'txn-stale-read': { options: strict, name: 'stale-read' },
 };
 
 test('every history of transactions has its verdict here', () => {

@@ -44,13 +44,18 @@ test('a violation names its cause first, and then the transactions', async () =>
   );
 });
 
-test('the level and the order are options, and strict serializability is the default', async () => {
+test('the level and the order are options', async () => {
   const file = 'txn-session-goes-back';
   expect(await check(file, 'rw-register', ...options('snapshot-isolation'))).toBe(0);
   expect(await check(file, 'rw-register', ...options('snapshot-isolation', 'session'))).toBe(1);
   expect(printed).toContain('T1 had ended before T2 began in the same session');
-  expect(await check(file, 'rw-register')).toBe(1);
   expect(await check('txn-long-fork-lists', 'list-append', ...options('read-atomic'))).toBe(0);
+});
+
+test('without a level, only an anomaly that every level forbids is a violation', async () => {
+  expect(await check('txn-lost-update', 'rw-register')).toBe(2);
+  expect(printed).toContain('lost-update, which some isolation levels allow. Set `level`');
+  expect(await check('txn-future-read', 'list-append')).toBe(1);
 });
 
 test('a history that can not be judged is unknown, and says why', async () => {
@@ -66,7 +71,9 @@ test('a history that can not be judged is unknown, and says why', async () => {
 });
 
 test('--json is one line', async () => {
-  expect(await check('txn-lost-update', 'rw-register', '--json', '--quiet')).toBe(1);
+  expect(
+    await check('txn-lost-update', 'rw-register', ...options('serializable'), '--json', '--quiet'),
+  ).toBe(1);
   const json = JSON.parse(printed) as { verdict: string; anomalies: { name: string }[] };
   expect(json.verdict).toBe('invalid');
   expect(json.anomalies.map(({ name }) => name)).toEqual(['lost-update']);
