@@ -111,7 +111,7 @@ function run(options: Options): void {
     timings: timingsAt(speed),
     repairs,
     isSelfPreserving: selfPreservation,
-    isStrict: options.strict === true,
+    isStrict: options.strict !== false,
   };
   const { UMPIRE_DIAL_MAP: dialMapPath, UMPIRE_PARENT_PIPE: parentPipe } = process.env;
   const driver: Driver = new Driver({
@@ -170,7 +170,11 @@ const program = new Command('umpire-registry')
     parseServers,
   )
   .option('--no-self-preservation', 'remove instances also when most heartbeats are missing')
-  .option('--strict', "refuse instances without ipAddr or dataCenterInfo, as Netflix's server does")
+  .option(
+    '--strict',
+    "refuse instances without ipAddr or dataCenterInfo, as Netflix's server does (default)",
+  )
+  .option('--no-strict', 'accept such instances with a warning')
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : USAGE))
   .action(run);
 program.parse();

@@ -87,7 +87,14 @@ test('a real port answers Expect, refuses what is not HTTP or too long, and goes
     );
   await expect.poll(() => ask('not HTTP\r\n\r\n')).toMatch(/^HTTP\/1.1 400/);
   expect(await post(' '.repeat(17 << 20))).toContain('HTTP/1.1 413');
-  expect(await post('{"instance": {"app": "a", "hostName": "h"}}')).toMatch(/ 100 .* 204 /s);
+  const instance = {
+    app: 'a',
+    hostName: 'h',
+    ipAddr: '10.9.0.1',
+    dataCenterInfo: { name: 'MyOwn' },
+  };
+  expect(await post(JSON.stringify({ instance }))).toMatch(/ 100 .* 204 /s);
+  expect(await post('{"instance": {"app": "a", "hostName": "h"}}')).toMatch(/ 400 .*lacks ipAddr/s);
   expect(await ask('GET / HTTP/1.0\r\n\r\n')).toContain('"instances":1');
 });
 
