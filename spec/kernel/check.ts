@@ -15,6 +15,7 @@ import {
 import { type Lasso, LivenessCheck } from './liveness.ts';
 import { type Model, type Mutant, mutate, type Run, type ScopeRecord, type Spec } from './model.ts';
 import { RefinementCheck } from './refine.ts';
+import { checkedSpec, checkRunKeys } from './shape.ts';
 import { simulate } from './simulate.ts';
 import type { ActionCoverage } from './step.ts';
 import { canonicalBy, findAsymmetry } from './symmetry.ts';
@@ -64,7 +65,9 @@ export function check<Scope, S extends object>(
   options: CheckOptions = {},
 ): RunResult<S> {
   const scope = { ...model.scope, ...run.scope };
-  const result = checkSpec(model.define(scope), run, options);
+  checkRunKeys(model.name, run);
+  const spec = checkedSpec(model as Model, run.scope as object | undefined) as unknown as Spec<S>;
+  const result = checkSpec(spec, run, options);
   return { model: model.name, scope: scope as ScopeRecord, ...result };
 }
 

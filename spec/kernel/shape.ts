@@ -50,8 +50,7 @@ export function checkedSpec(model: Model, changes: object = {}): Spec<object> {
     'runs',
     'define',
   ]);
-  for (const run of Object.values(runs).flat())
-    refuseUnknown(`A run of ${name}`, Object.keys(run), ['scope', 'symmetry', 'ghosts', 'walks']);
+  for (const run of Object.values(runs).flat()) checkRunKeys(name, run);
   refuseUnknown(`The scope of ${name}`, Object.keys(changes), Object.keys(scope));
   const spec = model.define({ ...scope, ...changes });
   demand(isRecord(spec), `define() of ${name} must return { init, actions, … }.`);
@@ -73,6 +72,10 @@ export function checkedSpec(model: Model, changes: object = {}): Spec<object> {
     demandLabels(`\`when\` of the action ${label}`, action.when);
   }
   return spec;
+}
+
+export function checkRunKeys(model: string, run: object): void {
+  refuseUnknown(`A run of ${model}`, Object.keys(run), ['scope', 'symmetry', 'ghosts', 'walks']);
 }
 
 /** A spec for random walks whose actions throw if they change a state in place, or return no state. */

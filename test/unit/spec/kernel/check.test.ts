@@ -15,6 +15,12 @@ test('a model passes when it says something and all of it is exercised', () => {
   expect(result).toMatchObject({ verdict: 'pass', notExercised: [], mutants: [] });
 });
 
+test('a misspelled key is an error, because its property would not be checked', () => {
+  const onstep = { 'it never changes': () => false };
+  expect(() => checkModel(modelOf({ ...good, onstep }))).toThrow('onStep');
+  expect(() => check(modelOf(good), { ghost: true })).toThrow('ghosts');
+});
+
 test('an action that never fires fails the model', () => {
   const never = action({ for: { x: [] as number[] }, next: (s) => s });
   const result = checkModel(modelOf({ ...good, actions: { ...good.actions, never } }));
