@@ -139,7 +139,7 @@ function judgeOnce(
   const orderJudge = new OrderJudge(sessions);
   const sessionJudge = new SessionJudge(sessions);
   const syncJudge = new SyncJudge();
-  const watchJudge = new WatchJudge(sessions, order, timeline);
+  const watchJudge = new WatchJudge(sessions, order, timeline, callers);
   const valueOrderJudge = new ValueOrderJudge(sessions);
   sessions.stream.replayTo({
     reply: (call, seen) => {

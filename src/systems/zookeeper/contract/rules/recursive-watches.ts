@@ -4,6 +4,7 @@
  * connection gets no event for changed lists of children, and none for changes before the reply that set the
  * watch or set it again.
  */
+import type { Caller } from '../acl.ts';
 import type { WatchEventName } from '../journal/journal.ts';
 import type { SeenEvent } from '../journal/sessions.ts';
 import type { NodeChange, Timeline } from '../timeline.ts';
@@ -60,13 +61,16 @@ const nothing: readonly SubtreeEvent[] = [];
 /** One watch on one connection, and the events that it received. */
 export class RecursiveWatch {
   readonly root: string;
+  /** The identities with which it was set. */
+  readonly caller: Caller;
   readonly #events: readonly SubtreeEvent[];
   /** The first event that may still arrive in time. */
   #next: number;
   /** Indices of events that have arrived and that `missedUntil` has not yet passed. */
   readonly #received = new Set<number>();
 
-  constructor(root: string, events: readonly SubtreeEvent[], since: number) {
+  constructor(root: string, events: readonly SubtreeEvent[], since: number, caller: Caller) {
+    this.caller = caller;
     this.root = root;
     this.#events = events;
     this.#next = events.findIndex(({ zxid }) => zxid > since);

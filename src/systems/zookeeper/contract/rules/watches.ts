@@ -7,13 +7,16 @@
  * After a reconnect, setWatches names the remaining watches. Each one fires at once if its node has changed since.
  * Only the node's state decides this, so a change that was undone stays unseen. Persistent watches get an event
  * for every change, and no such catch-up. Recursive watches are in recursive-watches.ts. If the zxid of a change
- * is uncertain, the checker does not demand an event.
+ * is uncertain, the checker does not demand an event. Neither does it for a node that the connection may not read:
+ * older servers send such an event, and newer ones use up the watch without it.
  */
 
 import { Heap } from '../../../../base/heap.ts';
 import { firstIndex } from '../../../../base/search.ts';
 import { Findings, formatTime } from '../../../../checker/report.ts';
 import { inClauses } from '../../../../checker/wording.ts';
+import { type Caller, permits, READ } from '../acl.ts';
+import type { Callers } from '../callers.ts';
 import {
   callText,
   factsOf,
@@ -43,6 +46,8 @@ interface Watch {
   readonly table: Table;
   readonly path: string;
   readonly changes: ChangeList;
+  /** The identities with which it was set. The connection may have got more since. */
+  readonly caller: Caller;
   isPersistent: boolean;
   isOpen: boolean;
   /** The change that it waits for: its place in the node's list, its zxid (infinite for none), its event. */
@@ -75,6 +80,7 @@ interface Evidence {
   readonly order: TransactionOrder;
   readonly timeline: Timeline;
   readonly subtrees: Subtrees;
+  readonly callers: Callers;
   readonly findings: Findings;
 }
 
@@ -83,10 +89,10 @@ export class WatchJudge {
   readonly #evidence: Evidence;
   readonly #connections: ConnectionWatches[] = [];
 
-  constructor({ calls }: Sessions, order: TransactionOrder, timeline: Timeline) {
+  constructor({ calls }: Sessions, order: TransactionOrder, timeline: Timeline, callers: Callers) {
     const { findings } = this;
     const subtrees = new Subtrees(timeline);
-    this.#evidence = { stats: calls.stats, order, timeline, subtrees, findings };
+    this.#evidence = { stats: calls.stats, order, timeline, subtrees, callers, findings };
   }
 
   reply(call: Call): void {
@@ -118,6 +124,7 @@ class ConnectionWatches {
   readonly #order: TransactionOrder;
   readonly #timeline: Timeline;
   readonly #subtrees: Subtrees;
+  readonly #callers: Callers;
   readonly #findings: Findings;
   /** Open watches by path. */
   readonly #data = new Map<string, Watch>();
@@ -136,6 +143,7 @@ class ConnectionWatches {
     this.#order = evidence.order;
     this.#timeline = evidence.timeline;
     this.#subtrees = evidence.subtrees;
+    this.#callers = evidence.callers;
     this.#findings = evidence.findings;
     this.#seen = connection.lastZxidSeen;
   }
@@ -226,19 +234,20 @@ class ConnectionWatches {
     }
   }
 
-  #watchRead({ error, zxid }: Call, { op, path }: WatchedRead): void {
+  #watchRead(call: Call, { op, path }: WatchedRead): void {
+    const { error } = call;
     // A read of a missing node watches for its creation.
     const isSet = error === undefined || (op === 'exists' && error === 'NoNode');
-    if (isSet) this.#register(op === 'getChildren' ? 'child' : 'data', path, zxid, false);
+    if (isSet) this.#register(op === 'getChildren' ? 'child' : 'data', path, call, false);
   }
 
-  #addWatch({ zxid }: Call, { path, mode }: AddWatch): void {
+  #addWatch(call: Call, { path, mode }: AddWatch): void {
     if (mode === 'recursive') {
-      this.#registerRecursive(path, zxid);
+      this.#registerRecursive(path, call);
       return;
     }
-    this.#register('data', path, zxid, true);
-    this.#register('child', path, zxid, true);
+    this.#register('data', path, call, true);
+    this.#register('child', path, call, true);
   }
 
   #remove({ path, type }: RemoveWatches): void {
@@ -256,10 +265,11 @@ class ConnectionWatches {
   }
 
   /** Setting the same watch twice gives one watch. */
-  #registerRecursive(path: string, zxid: number): void {
+  #registerRecursive(path: string, call: Call): void {
     if (this.#recursive.some(({ root }) => root === path)) return;
     this.#findings.looked++;
-    this.#recursive.push(new RecursiveWatch(path, this.#subtrees.eventsOf(path), zxid));
+    const events = this.#subtrees.eventsOf(path);
+    this.#recursive.push(new RecursiveWatch(path, events, call.zxid, this.#callers.of(call)));
   }
 
   /** The server must have sent all events up to that zxid by now. */
@@ -267,6 +277,7 @@ class ConnectionWatches {
     for (const watch of this.#recursive) {
       for (const missed of watch.missedUntil(zxid)) {
         if (this.#order.uncertain.node(missed.path, missed.zxid)) continue;
+        if (this.#mayBeHidden(missed.path, missed.zxid, watch.caller)) continue;
         const above = watch.root === missed.path ? '' : `, below its watch on ${watch.root},`;
         this.#missed(`${missed.event} ${missed.path}${above}`, missed, by);
       }
@@ -281,9 +292,29 @@ class ConnectionWatches {
         this.#due.push(watch);
         continue;
       }
+      const isHidden = this.#mayBeHidden(watch.path, watch.due, watch.caller);
+      if (isHidden && watch.isPersistent) {
+        this.#await(watch, watch.place + 1);
+        watch.key = watch.due;
+        this.#due.push(watch);
+        continue;
+      }
       this.#close(watch);
+      if (isHidden) continue;
       this.#missed(`${watch.dueEvent} ${watch.path}`, { path: watch.path, zxid: watch.due }, by);
     }
+  }
+
+  /** The ACL before the change counts too, because a deleted node has none. */
+  #mayBeHidden(path: string, zxid: number, caller: Caller): boolean {
+    const states = this.#timeline.find(path)?.states;
+    if (states === undefined) return false;
+    const last = states.placeAt(zxid);
+    for (let place = states.placeAt(zxid - 1); place <= last; place++) {
+      const acl = states.at(place)?.acl;
+      if (acl !== undefined && !permits(acl, READ, caller)) return true;
+    }
+    return false;
   }
 
   #missed(
@@ -304,7 +335,8 @@ class ConnectionWatches {
     });
   }
 
-  #register(table: Table, path: string, zxid: number, isPersistent: boolean): void {
+  #register(table: Table, path: string, call: Call, isPersistent: boolean): void {
+    const { zxid } = call;
     const held = this.#openOf(table).get(path);
     // Setting a watch twice gives one watch. A persistent watch gets the same events and more.
     if (held?.isOpen === true) {
@@ -317,6 +349,7 @@ class ConnectionWatches {
       table,
       path,
       changes,
+      caller: this.#callers.of(call),
       isPersistent,
       isOpen: true,
       place: -1,
@@ -383,10 +416,10 @@ class ConnectionWatches {
       if (stat === NO_STAT) return 'nodeDeleted';
       return stats.pzxid(stat) > relativeZxid ? 'nodeChildrenChanged' : undefined;
     });
-    for (const path of request.recursive ?? []) this.#registerRecursive(path, call.zxid);
+    for (const path of request.recursive ?? []) this.#registerRecursive(path, call);
     for (const path of request.persistent ?? []) {
-      this.#register('data', path, call.zxid, true);
-      this.#register('child', path, call.zxid, true);
+      this.#register('data', path, call, true);
+      this.#register('child', path, call, true);
     }
   }
 
@@ -405,7 +438,7 @@ class ConnectionWatches {
     if (found >= 0) {
       this.#unexplained.splice(found, 1);
     } else if (owed === undefined || isUncertain) {
-      this.#register(table, path, call.zxid, false);
+      this.#register(table, path, call, false);
     } else {
       this.#findings.add({
         ...factsOf(call),

@@ -67,6 +67,19 @@ describe('identities', () => {
   const closed = (version?: number) =>
     new Client(version).create('/a', { acl: [{ perms: 31, id: ID }] });
 
+  test.each(['persistent', 'recursive'] as const)(
+    'decide whether a %s watch must report a node',
+    (mode) => {
+      const silent = (client: Client) =>
+        client
+          .read({ op: 'addWatch', path: '/a', mode })
+          .create('/a', { acl: [{ perms: 31, id: ID }] })
+          .kinds();
+      expect(silent(new Client())).toEqual([]);
+      expect(silent(new Client().login('super:test')).join()).toContain('watch-missed');
+    },
+  );
+
   test('open a node from the request that follows them', () => {
     expect(closed().read(get(), NO_AUTH).login('super:test').read(get(), EMPTY).kinds()).toEqual(
       [],
