@@ -108,14 +108,14 @@ describe('lock', () => {
   });
 
   it.each([
-    ['kazoo', '0123456789abcdef__lock__', 'exclusive'],
-    ['kazoo', '0123456789abcdef__rlock__', 'shared'],
-    ['Curator', '_c_0f-0a-lock-', 'exclusive'],
-    ['Curator', '_c_0f-0a-__WRIT__', 'exclusive'],
-    ['Curator', '_c_0f-0a-__READ__', 'shared'],
-    ["ZooKeeper's WriteLock", 'x-72057594037927936-', 'exclusive'],
-    ['a library that is not known', 'ticket', 'exclusive'],
-  ] as const)('waits for a contender of %s, %s', (_, stem, theirs) => {
+    ['kazoo', '0123456789abcdef__lock__', 'exclusive', 'kazoo'],
+    ['kazoo', '0123456789abcdef__rlock__', 'shared', 'kazoo'],
+    ['Curator', '_c_0f-0a-lock-', 'exclusive', 'curator'],
+    ['Curator', '_c_0f-0a-__WRIT__', 'exclusive', 'curator-read-write'],
+    ['Curator', '_c_0f-0a-__READ__', 'shared', 'curator-read-write'],
+    ["ZooKeeper's WriteLock", 'x-72057594037927936-', 'exclusive', 'curator'],
+    ['a library that is not known', 'ticket', 'exclusive', 'curator'],
+  ] as const)('waits for a contender of %s, %s', (_, stem, theirs, names) => {
     for (const mode of ['exclusive', 'shared'] as const) {
       const fake = lockable();
       const { path } = fake.run(
@@ -124,7 +124,7 @@ describe('lock', () => {
       );
       fake.run(1, zk.create(`${DIR}/config`));
       let held: HeldLock | undefined;
-      fake.start(2, acquireLock(zk, DIR, { id: 'ours', mode }), ({ value }) => {
+      fake.start(2, acquireLock(zk, DIR, { id: 'ours', mode, names }), ({ value }) => {
         held = value;
       });
       while (fake.turn());
@@ -133,6 +133,13 @@ describe('lock', () => {
       while (fake.turn());
       expect(held).toBeDefined();
     }
+  });
+
+  it('refuses to share a lock with a library that would not wait for it', () => {
+    const fake = lockable();
+    fake.run(1, zk.create(`${DIR}/0a__lock__`, null, { mode: 'ephemeralSequential' }));
+    expect(() => fake.run(2, acquireLock(zk, DIR, { id: 'ours' }))).toThrow("names: 'kazoo'");
+    expect(fake.children(DIR)).toHaveLength(1);
   });
 
   it('keeps its order when sequence numbers overflow', () => {

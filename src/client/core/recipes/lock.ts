@@ -85,6 +85,7 @@ export function* acquireLock(
       // The node is missing: the session has ended, or another client has deleted the node.
       if (mine === undefined) throw nodeGone(own.path);
       if (`${dir}/${mine.name}` !== own.path) own = yield* statOf(zk, dir, mine);
+      refuseOtherNames(dir, contenders, names);
       const before = predecessor(contenders, mine);
       if (before === undefined) {
         isHeld = true;
@@ -265,6 +266,18 @@ function inOrder(children: readonly string[]): readonly Contender[] {
 function predecessor(contenders: readonly Contender[], own: Contender): Contender | undefined {
   const before = contenders.slice(0, contenders.indexOf(own));
   return before.findLast(({ mode }) => mode === 'exclusive' || own.mode === 'exclusive');
+}
+
+/** A library with other names does not wait for this lock, so both could hold it. */
+function refuseOtherNames(dir: string, contenders: readonly Contender[], own: LockNames): void {
+  for (const { name, stem } of contenders) {
+    const theirs = lockNames.find((one) =>
+      lockModes.some((mode) => stem.endsWith(marks[one][mode])),
+    );
+    if (theirs === undefined || theirs === own) continue;
+    const message = `the contender ${dir}/${name} would not wait for this lock. Set names: '${theirs}' in all programs that share it`;
+    throw new ZkError('BadArguments', true, { path: dir, message });
+  }
 }
 
 function nodeGone(path: string): ZkError {
