@@ -13,7 +13,7 @@ import { openHttpServers } from './admin/http-servers.ts';
 import { systemClock } from './clock.ts';
 import type { HttpSettings } from './config/http-settings.ts';
 import { URGENT } from './deliver.ts';
-import { flushFoundDirectory } from './disk/found-directory.ts';
+import { flushFoundDirectory, requireDirectoryFlush } from './disk/found-directory.ts';
 import { Driver } from './driver.ts';
 import { systemHost } from './host.ts';
 import { withAuditFile } from './logging/audit-file.ts';
@@ -63,6 +63,7 @@ export function runServer(options: RunOptions): RunningServer {
   for (const directory of [config.dataDir, config.dataLogDir]) {
     if (!config.makesDirectories) requireDirectory(directory);
     checkDirectory(directory);
+    if (config.allowsUnflushedNames !== true) requireDirectoryFlush(join(directory, 'version-2'));
   }
   if (config.reconfig !== undefined) checkConfigFile(config.reconfig.configFile);
   const limited = limitLog(options.log);

@@ -69,6 +69,8 @@ export interface ServerConfig {
   readonly dataDir: string;
   /** Whether missing data directories are made at the start (upstream datadir.autocreate). */
   readonly makesDirectories: boolean;
+  /** The server also starts on a file system that cannot flush a directory (datadir.allowNoFsync). */
+  readonly allowsUnflushedNames?: boolean;
   /** Absolute; logs live in `<dataLogDir>/version-2`. */
   readonly dataLogDir: string;
   readonly clientHost: string;

@@ -87,6 +87,7 @@ export function parseServerConfig(text: string, sources: ConfigSources): LoadedC
     dataDir,
     dataLogDir,
     makesDirectories: entries.isTrue('datadir.autocreate', defaultConfig.makesDirectories),
+    ...(entries.isTrue('datadir.allowNoFsync', false) && { allowsUnflushedNames: true }),
     ...clientAddress(entries, membership.own, secure.config.secureClientPort !== undefined),
     ...secure.config,
     listensToPeersOnAllAddresses: entries.isTrue('quorumListenOnAllIPs', false),

@@ -16,6 +16,7 @@ import { TransientMap } from '../../../base/transient-map.ts';
 import type { Deliver } from '../deliver.ts';
 import { SpareTime } from '../spare-time.ts';
 import { FileOverlay } from './file-overlay.ts';
+import { lacksDirectoryFlush } from './found-directory.ts';
 
 interface Operation {
   readonly operation: FileOperationId;
@@ -398,9 +399,8 @@ async function flushDirectory(path: string): Promise<FileResult> {
   try {
     await handle.sync();
   } catch (error) {
-    // Some file systems, such as CIFS, have no fsync for directories. That is not a failure of the disk.
-    const { code } = error as NodeJS.ErrnoException;
-    if (code !== 'EINVAL' && code !== 'ENOTSUP') throw error;
+    // The server has started on such a file system only if its configuration allows that.
+    if (!lacksDirectoryFlush(error)) throw error;
   } finally {
     await handle.close();
   }
