@@ -31,7 +31,8 @@ export {
   defineWorkload,
   type WorkloadDefinition,
 } from '../harness/define/define-workload.ts';
-export type { HttpClient, HttpRequest, HttpResponse } from '../harness/define/http-client.ts';
+export type { HttpClient, HttpRequest } from '../harness/define/http-client.ts';
+export type { HttpResponse } from '../harness/define/http-exchange.ts';
 export type {
   HttpWorkloadDefinition,
   LoginDefinition,

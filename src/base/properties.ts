@@ -58,6 +58,7 @@ export const properties = {
   'Assertion broken': {},
   'Invariant broken': {},
   Crash: { checkers: ['servers-lived'] },
+  'Server error': {},
   'Resource leak': {},
   Unavailable: {
     checkers: [

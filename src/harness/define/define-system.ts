@@ -487,8 +487,11 @@ function definedClient<Client, Port extends string, Uses>(
       speaksHttp: true,
       async open(address, all) {
         const served = nodesTaking('clients', { name, ...kindsOf(definition) }, all.length);
-        const urls = all.filter(({ node }) => served.includes(node)).map(urlOf);
-        return new NodeHttpClient(urlOf(address), urls);
+        const nodes = all.filter(({ node }) => served.includes(node));
+        return new NodeHttpClient(
+          urlOf(address),
+          new Map(nodes.map((one) => [urlOf(one), one.node])),
+        );
       },
       errorOf: classify,
     };

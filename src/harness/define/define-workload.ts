@@ -31,6 +31,7 @@ import { missedSuccessGoal } from '../judge/answers.ts';
 import { assertionsOfChecks } from '../judge/assertions.ts';
 import { judgeDespiteStall } from '../judge/stalls.ts';
 import { mistakesIn } from '../judge/workload-mistakes.ts';
+import { missedWritesGoal } from '../judge/writes-between-faults.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import { plannedKinds } from '../plan/operations.ts';
@@ -107,13 +108,14 @@ export interface WorkloadDefinition<
   /**
    * How long to wait for a missing write at the end of the run, in milliseconds without progress. After that, the write counts as lost. If
    * all final operations are reads, Umpire retries them until the nodes agree and `check` accepts the results. If they are not, and you set
-   * this option, Umpire waits for the whole time before it runs them. Default: 60,000, or `progressMs` if that is longer. If `check` has
+   * this option, Umpire waits for the whole time before it runs them. Default: as for `settleMs`. If `check` has
    * only models, the default is 0, because a model allows no lag.
    */
   readonly catchUpMs?: number;
   /**
    * Use this instead of `catchUpMs` if the nodes need not agree. Umpire retries the final reads until `check` accepts the results, or until
-   * the system has made no progress for this many milliseconds.
+   * the system has made no progress for this many milliseconds. It also applies to `invariants`. A simulation always lets this whole
+   * time pass, and then checks the data again. Default: 16 minutes in a simulation, and otherwise 60,000, or `progressMs` if that is longer.
    */
   readonly settleMs?: number;
   /**
@@ -139,10 +141,7 @@ export interface WorkloadDefinition<
    * hosts delay calls, Umpire reports a hanging call only after `progressMs`.
    */
   readonly callLimitMs?: number;
-  /**
-   * The names of operations that are allowed to wait forever, such as waiting for a message that may be lost. Default: none. If `timeoutMs`
-   * is below 5,000 and `callLimitMs` is not set, Umpire assumes that the workload expects such losses, and the default is all operations.
-   */
+  /** The names of operations that are allowed to wait forever, such as waiting for a message that may be lost. Default: none. */
   readonly mayHang?: readonly string[];
   /** Messages of `sometimes` and `reachable` assertions that some run must reach. Otherwise the verdict is `not-exercised`. */
   readonly mustReach?: readonly string[];
@@ -154,8 +153,8 @@ export interface WorkloadDefinition<
   /** How many operations a client starts at once in a burst, up to 100. The operations must be independent of each other. Default: 1. */
   readonly pipeline?: number;
   /**
-   * The functions that perform the operations, by name. The return value is recorded as the operation's result. If a function returns
-   * `undefined`, the result is the value that `draw` generated, except that a read such as `get` then has no result. If a function throws,
+   * The functions that perform the operations, by name. The return value is recorded as the operation's result. If a write returns
+   * `undefined`, the result is the value that `draw` generated. An operation that may be a read then has no result. If a function throws,
    * the system's `isRefusal` decides whether the operation may have taken effect.
    */
   readonly operations: Operations<Client, Drawn | Final>;
@@ -206,11 +205,13 @@ const textsRule = (what: string): Rule => [
 ];
 const DEFAULT_TIMEOUT_MS = 5000;
 const DEFAULT_QUIET_MS = 2000;
+/** It outlasts a sweep that runs every 15 minutes. */
+const DEFAULT_IDLE_MS = 16 * 60_000;
 const DEFAULT_PAUSE_MS = 20;
 const DEFAULT_SUCCESS_PERCENT = 5;
-const HTTP_FIRST_CALLS = { withinMs: 5000, mustSucceed: true };
+const HTTP_FIRST_CALLS = { withinMs: 5000, mustSucceed: true, calmMs: 3000 };
 /** A system with a client library may need a while to warm up, and may refuse an operation until a fault has happened. */
-const FIRST_CALLS = { withinMs: 15_000, mustSucceed: false };
+const FIRST_CALLS = { withinMs: 15_000, mustSucceed: false, calmMs: 0 };
 
 /**
  * Describes a workload: how its operations are generated, how a client performs them, and how the results are checked.
@@ -316,12 +317,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   ]);
   checkArgument(`mayHang of the workload ${name}`, mayHang ?? [], textsRule('names of operations'));
   checkArgument(`mustReach of the workload ${name}`, mustReach ?? [], textsRule('messages'));
-  const expectsLosses =
-    callLimitMs === undefined && (timeoutMs ?? DEFAULT_TIMEOUT_MS) < DEFAULT_TIMEOUT_MS;
   const mustEnd = (f: string): boolean =>
     system.client.kind === 'library' &&
     system.client.close === undefined &&
-    !(mayHang?.includes(f) ?? expectsLosses);
+    mayHang?.includes(f) !== true;
   checkMilliseconds(`the workload ${name}`, 'timeoutMs', timeoutMs, 1);
   checkMilliseconds(`the workload ${name}`, 'catchUpMs', catchUpMs, 0);
   checkMilliseconds(`the workload ${name}`, 'settleMs', settleMs, 0);
@@ -346,8 +345,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       "Add final: [{ f: 'read' }], or leave `catchUpMs` out.",
     );
   }
+  const isDeclaredWrite = (f: string): boolean =>
+    !isRead(f) && (reads !== undefined || http?.isRequest(f) === true);
   const mayBeRead = (f: string): boolean =>
-    isDeclaredRead(f) || staysVoid(f, system.nodes.kind === 'module');
+    isDeclaredRead(f) || (!isDeclaredWrite(f) && staysVoid(f));
   const checks = check === undefined ? [] : checksOf(name, check);
   const patienceMs = Math.max(MIN_SERVING_LIMIT_MS, progressMs === 'never' ? 0 : (progressMs ?? 0));
   const ofInvariants = invariantCheckers(invariants ?? {}, {
@@ -356,6 +357,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     isRead,
   });
   const allowsLag = checks.some((one) => typeof one === 'function');
+  const mayWorkLate = ofInvariants.length > 0 || (allowsLag && final.length > 0);
   const finals = final.map((draft, index) => ({
     id: `final-${index + 1}`,
     ...checkedDraft(`a final operation of the workload ${name}`, draft),
@@ -376,10 +378,16 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       goalsIn: (evidence) => missedSuccessGoal(workload, minSuccessPercent, evidence),
     },
   ];
+  goals.push({
+    kind: 'derived',
+    goalsIn: (evidence) => missedWritesGoal(workload, minSuccessPercent, evidence),
+  });
   if (forwards) goals.push({ kind: 'planned-success' });
   for (const one of checks.filter(isOutputCheck))
     goals.push({ kind: 'derived', goalsIn: (evidence) => one.goals(evidence) });
   for (const message of mustReach ?? []) goals.push({ kind: 'assertion', message });
+  const { errorOf } = system.client;
+  const ofRequests = { timeoutMs: timeoutMs ?? DEFAULT_TIMEOUT_MS, errorOf };
   const workload: Workload = {
     name,
     title: `${system.name}: ${name}`,
@@ -397,8 +405,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     },
     clients: {
       isRead,
-      generate: ({ seed, cluster: { nodes } }, id, generated) =>
-        drawOperations(source, id, generated, { nodes, prng: (label) => prngStream(seed, label) }),
+      generate: ({ seed, cluster: { nodes } }, id, generated, idOffset) => {
+        const setting = { nodes, prng: (label: string) => prngStream(seed, label) };
+        return drawOperations(source, id, generated, setting, idOffset);
+      },
     },
     script: definition.script,
     ...(setup !== undefined && {
@@ -415,16 +425,14 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         ...(drawn === undefined ? {} : { value: drawn }),
       };
       const value = yield withClient(async (opened: Client) => {
-        const client = (http?.clientFor(
-          opened as NodeHttpClient,
-          context,
-          timeoutMs ?? DEFAULT_TIMEOUT_MS,
-        ) ?? opened) as Client;
         const end = mustEnd(f) ? context?.beginCall?.() : undefined;
-        const call = (): unknown => run.call(operations, client, draft);
+        const call = (client: unknown = opened): unknown =>
+          run.call(operations, client as Client, draft);
         try {
+          if (http !== undefined)
+            return await http.perform(opened as NodeHttpClient, context, ofRequests, call);
           return await (forwards && run !== forward
-            ? watchCalls(client as CommandClient, { errorOf: system.client.errorOf, isRead }, call)
+            ? watchCalls(opened as CommandClient, { errorOf, isRead }, call)
             : call());
         } catch (error) {
           if (isFailedAssertion(error)) context?.assertionFailed?.(thrownAssertion(error));
@@ -440,6 +448,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     limits: {
       timeoutMs,
       pipeline,
+      idleMs: mayWorkLate ? (settleMs ?? catchUpMs ?? DEFAULT_IDLE_MS) : undefined,
       firstCalls: http === undefined ? FIRST_CALLS : HTTP_FIRST_CALLS,
       progress:
         progressMs === 'never'

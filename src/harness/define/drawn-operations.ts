@@ -44,7 +44,7 @@ export interface OperationSource {
 
 /** All clients of a plan, as far as generating needs them. */
 type Setting = Pick<WorkloadParams, 'nodes' | 'prng'>;
-type Amount = Pick<GeneratedOperations, 'count' | 'clients' | 'pauseMs'>;
+type Amount = Pick<GeneratedOperations, 'count' | 'clients' | 'pauseMs' | 'mixesIds'>;
 
 /**
  * Without pauses a client has one operation for each millisecond of the run. A fast client may be ahead by so many. Then
@@ -63,18 +63,22 @@ const BETWEEN_MS = 3;
 export function* drawOperations(
   source: OperationSource,
   id: number,
-  { count, clients, pauseMs }: Amount,
+  { count, clients, pauseMs, mixesIds }: Amount,
   setting: Setting,
+  idOffset = 0,
 ): Generator<PlanOperation, void> {
   const nodes = source.clientNodes(setting.nodes);
   const client = { client: id, node: nodes[id % nodes.length] as number };
   const prng = withCheckedChance(setting.prng(`client/${id}`));
+  // All clients get the same numbers from this stream, so they share each block of ids without a collision.
+  const turns = setting.prng('ids');
   for (let index = 0; index < count; index++) {
     const time =
       pauseMs < 1 && index >= UNPACED_OPERATIONS
         ? { at: index - UNPACED_OPERATIONS }
         : { after: prng.int(0, 2 * pauseMs) };
-    const draft = drawOne(source, prng, index * clients + id + 1, client);
+    const place = mixesIds === true ? (id + turns.int(0, clients - 1)) % clients : id;
+    const draft = drawOne(source, prng, idOffset + index * clients + place + 1, client);
     yield { id: `c${id}-${index}`, ...time, ...draft };
   }
 }
@@ -100,7 +104,7 @@ function drawOne(source: OperationSource, prng: Prng, id: number, client: DrawnC
 export function planClients(source: OperationSource, params: WorkloadParams): PlanClient[] {
   const { name, pauseMs } = source;
   const count = Math.ceil((params.timeLimitMs * 1.1) / Math.max(1, pauseMs));
-  const amount = { count, clients: params.concurrency, pauseMs };
+  const amount = { count, clients: params.concurrency, pauseMs, mixesIds: true };
   requireAffordable(name, amount);
   const sampleAll = (): Sampled[][] =>
     Array.from({ length: params.concurrency }, (_, id) =>

@@ -1,25 +1,19 @@
 /**
- * The client of a system without `open`. It sends HTTP requests to one node, keeps its cookies and its token, and decides from a
+ * The client of a system without `open`. It sends HTTP requests to one node, repeats them as real clients do, and decides from a
  * response whether the request happened.
  */
 
 import { shortened } from '../../base/plain-text.ts';
 import { type Prng, prngStream } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { parseJson } from '../../checker/history/json.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { field, textField } from '../../checker/report.ts';
 import type { KnownError } from '../interfaces/client-driver.ts';
-import { NotConnectedError } from '../world/real/library-client.ts';
+import type { ServerError } from '../interfaces/workload.ts';
+import { NotConnectedError, RECONNECT_MS } from '../world/real/library-client.ts';
+import { exchange, type HttpResponse } from './http-exchange.ts';
+import { HttpSession } from './http-session.ts';
 import { PartlyDoneError } from './partly-done.ts';
-
-/** A response of the application. */
-export interface HttpResponse {
-  readonly status: number;
-  readonly headers: Headers;
-  /** The parsed value if the response is JSON, and otherwise its text. It is undefined if the response has no content. */
-  readonly body: unknown;
-}
 
 /** The argument of `request`. */
 export interface HttpRequest {
@@ -47,13 +41,11 @@ export interface HttpClient {
   request(request: HttpRequest): Promise<HttpResponse>;
 }
 
-/** The state of one user of the application. It outlasts the user's connections. */
-export class HttpSession {
-  readonly cookies = new Map<string, string>();
-  /** The headers that the login has given, such as a bearer token. */
-  credentials: Readonly<Record<string, string>> = {};
-  /** Present from the start of a login until it fails, or until the application no longer accepts it. */
-  login: Promise<void> | undefined;
+/** How the clients of a workload log in. */
+export interface HttpLogin {
+  run(anonymous: HttpClient): Promise<void>;
+  /** True if the response asks the user to log in, whatever the request's `outcome` says. */
+  isDemanded(response: HttpResponse): boolean;
 }
 
 /** What a client needs to know about the operation that uses it. */
@@ -62,7 +54,10 @@ export interface HttpScope {
   readonly prng: Prng;
   /** The time limit of the operation. */
   readonly timeoutMs: number;
-  logIn?(client: HttpClient): Promise<void>;
+  /** A request waits so long for a node that refuses connections. Default: 0. */
+  readonly connectMs?: number;
+  readonly login?: HttpLogin | undefined;
+  readonly onServerError?: ((error: ServerError) => void) | undefined;
 }
 
 /** A response that does not show a success. */
@@ -82,6 +77,7 @@ const TWICE_PER_MILLE = 250;
 const REASON_MAX = 160;
 const SETUP_TIMEOUT_MS = 30_000;
 const UNAUTHORIZED = 401;
+const FORBIDDEN = 403;
 const CONFLICT = 409;
 /** A server or a proxy has stopped waiting, and the request may still be running. */
 const GAVE_UP = [408, 499];
@@ -98,12 +94,20 @@ function hasErrors(body: unknown): boolean {
   return Array.isArray(errors) && errors.length > 0;
 }
 
-/** Returns undefined for a success. */
-function failureOf(request: HttpRequest, response: HttpResponse): KnownError | undefined {
-  const { status, body } = response;
+type Outcome = ReturnType<NonNullable<HttpRequest['outcome']>>;
+
+export const isRedirect = ({ status }: HttpResponse): boolean => status >= 300 && status < 400;
+
+function statedOutcome(request: HttpRequest, response: HttpResponse): Outcome {
   const stated = request.outcome?.(response);
   if (![undefined, 'ok', 'fail', 'info'].includes(stated))
     throw new TypeError(`outcome() must return 'ok', 'fail', 'info' or undefined, not ${stated}`);
+  return stated;
+}
+
+/** Returns undefined for a success. */
+function failureOf(response: HttpResponse, stated: Outcome): KnownError | undefined {
+  const { status, body } = response;
   const isSuccess = status < 300 && !hasErrors(body);
   if (stated === undefined ? isSuccess : stated === 'ok') return undefined;
 
@@ -111,13 +115,18 @@ function failureOf(request: HttpRequest, response: HttpResponse): KnownError | u
   const isAnswered = status >= 300 && status < 500 && !GAVE_UP.includes(status);
   const isRefused = isAnswered && status >= 400 && status !== CONFLICT;
   const isDefinite = stated === undefined ? isRefused : stated === 'fail';
-  const text = body === undefined ? '' : textOf(body);
+  const text = isRedirect(response) ? describeRedirect(response, stated) : textOf(body ?? '');
   return {
     code: `HTTP ${status}`,
     isDefinite,
     isAnswered: isAnswered || isDefinite,
     ...(text && { reason: shortened(text, REASON_MAX) }),
   };
+}
+
+function describeRedirect({ headers }: HttpResponse, stated: Outcome): string {
+  const advice = stated === undefined ? '. If that is a success, say so in `outcome`' : '';
+  return `a redirect to ${headers.get('location')?.split('?')[0]}${advice}`;
 }
 
 /** The error pages of frameworks are HTML, of which only the words matter. */
@@ -131,80 +140,30 @@ const isRefusal = (error: unknown): boolean => error instanceof HttpError && err
 const hadNoEffect = (error: unknown): boolean =>
   error instanceof NotConnectedError || isRefusal(error);
 
-/** `fetch` reports a failure of the network as a TypeError with a cause. Any other TypeError is a mistake in the test. */
 const isMistake = (error: unknown): boolean =>
-  error instanceof ReferenceError || (error instanceof TypeError && error.cause === undefined);
+  error instanceof ReferenceError || error instanceof TypeError;
+
+const pause = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
 
 /** It has the form of a UUID, because applications store keys in columns of that type. */
 function idempotencyKey(prng: Prng): string {
   return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => prng.int(0, 15).toString(16));
 }
 
-function initOf(request: HttpRequest, { cookies, credentials }: HttpSession): RequestInit {
-  const { body } = request;
-  const isJson = Array.isArray(body) || (body as object | undefined)?.constructor === Object;
-  const headers = new Headers();
-  if (isJson) headers.set('content-type', 'application/json');
-  if (cookies.size > 0) headers.set('cookie', [...cookies.values()].join('; '));
-  for (const [name, value] of Object.entries({ ...credentials, ...request.headers }))
-    headers.set(name, value);
-  return {
-    method: methodOf(request),
-    headers,
-    body: (isJson ? JSON.stringify(body) : (body ?? null)) as Exclude<
-      RequestInit['body'],
-      undefined
-    >,
-    // A redirect may lead to another host.
-    redirect: 'manual',
-  };
-}
-
-/** A server removes a cookie by sending it with a lifetime that is over. */
-function isExpired(line: string): boolean {
-  const maxAge = /;\s*max-age=(-?\d+)/i.exec(line)?.[1];
-  if (maxAge !== undefined) return Number(maxAge) <= 0;
-  return Date.parse(/;\s*expires=([^;]*)/i.exec(line)?.[1] ?? '') <= Date.now();
-}
-
-/** The other attributes of a cookie are ignored, because a test uses neither the domain nor the HTTPS of production. */
-function keepCookies({ cookies }: HttpSession, headers: Headers): void {
-  for (const line of headers.getSetCookie()) {
-    const [pair = ''] = line.split(';');
-    const name = pair.slice(0, pair.indexOf('='));
-    if (pair === `${name}=` || isExpired(line)) cookies.delete(name);
-    else cookies.set(name, pair);
-  }
-}
-
-/** Explains status 401 after a login that has succeeded. */
-function describeLogin({ cookies, credentials }: HttpSession): string {
-  const [header] = Object.keys(credentials);
-  if (header !== undefined)
-    return `the header ${header} of the login was not accepted. Its \`token\` can return other headers`;
-  if (cookies.size > 0) return 'the cookies of the login were not accepted';
-  return 'the login gave no token or cookie. Its `token` can take one from the response';
-}
-
-async function responseOf(fetched: Response): Promise<HttpResponse> {
-  const { status, headers } = fetched;
-  const text = await fetched.text();
-  if (text === '') return { status, headers, body: undefined };
-  const isJson = /[/+]json\s*(;|$)/i.test(headers.get('content-type') ?? '');
-  return { status, headers, body: isJson ? parseJson(text) : text };
-}
-
 export class NodeHttpClient implements HttpClient {
   readonly url: string;
-  /** The addresses of all nodes that take clients. */
-  readonly #urls: readonly string[];
+  /** The ids of all nodes that take clients, by their addresses. */
+  readonly #nodes: ReadonlyMap<string, number>;
   readonly #scope: HttpScope;
   /** After such a request, a refusal of another one no longer shows that the operation did not happen. */
   #mayHaveWritten = false;
+  #requestsInFlight = 0;
+  /** The operation was recorded as one that did not happen, so it must not send any further request. */
+  #isRefused = false;
 
-  constructor(url: string, urls: readonly string[], scope?: HttpScope) {
+  constructor(url: string, nodes: ReadonlyMap<string, number>, scope?: HttpScope) {
     this.url = url;
-    this.#urls = urls;
+    this.#nodes = nodes;
     this.#scope = scope ?? {
       session: new HttpSession(),
       prng: prngStream('0', `setup/${url}`),
@@ -214,12 +173,22 @@ export class NodeHttpClient implements HttpClient {
 
   /** Returns the client for one operation. */
   within(scope: HttpScope): NodeHttpClient {
-    return new NodeHttpClient(this.url, this.#urls, scope);
+    return new NodeHttpClient(this.url, this.#nodes, scope);
+  }
+
+  /** Call it when the operation has thrown a refusal. Returns the error that the history records for the operation. */
+  refuse(refusal: unknown): unknown {
+    if (this.#requestsInFlight > 0)
+      return new PartlyDoneError('another request was still running', { cause: refusal });
+    this.#isRefused = true;
+    return refusal;
   }
 
   async request(request: HttpRequest): Promise<HttpResponse> {
     if (typeof request?.path !== 'string' || !request.path.startsWith('/'))
       throw new TypeError(`the path of a request must begin with /, but is ${request?.path}`);
+    if (this.#isRefused) throw new Error('the operation has already been refused');
+    this.#requestsInFlight++;
     try {
       await this.#logIn();
       return await (request.idempotent === true
@@ -228,18 +197,17 @@ export class NodeHttpClient implements HttpClient {
     } catch (error) {
       if (!this.#mayHaveWritten || !hadNoEffect(error)) throw error;
       throw new PartlyDoneError('another request may have taken effect', { cause: error });
+    } finally {
+      this.#requestsInFlight--;
     }
   }
 
   async #logIn(): Promise<void> {
-    const { logIn, ...scope } = this.#scope;
-    if (logIn === undefined) return;
-    const { session } = scope;
-    session.login ??= logIn(this.within(scope));
+    const { login, ...scope } = this.#scope;
+    if (login === undefined) return;
     try {
-      await session.login;
+      await scope.session.requireLogin(() => login.run(this.within(scope)));
     } catch (error) {
-      session.login = undefined;
       if (isMistake(error)) throw error;
       const cause = new Error(`the login failed: ${messageOf(error)}`);
       throw new NotConnectedError(cause.message, { cause });
@@ -253,7 +221,7 @@ export class NodeHttpClient implements HttpClient {
     const request = { ...given, headers };
     const patienceMs = Math.ceil(timeoutMs / ATTEMPTS);
     const copies = prng.chance(TWICE_PER_MILLE)
-      ? [this.#send(prng.pick(this.#urls), request, patienceMs)]
+      ? [this.#send(prng.pick([...this.#nodes.keys()]), request, patienceMs)]
       : [];
     const own = this.#retry(request, patienceMs);
     await Promise.allSettled([own, ...copies]);
@@ -267,7 +235,7 @@ export class NodeHttpClient implements HttpClient {
       } catch (error) {
         if (isRefusal(error) || isMistake(error)) throw error;
       }
-      await new Promise((wake) => setTimeout(wake, this.#scope.prng.int(...RETRY_MS)));
+      await pause(this.#scope.prng.int(...RETRY_MS));
     }
     return await this.#send(this.url, request);
   }
@@ -275,7 +243,9 @@ export class NodeHttpClient implements HttpClient {
   async #send(url: string, request: HttpRequest, patienceMs?: number): Promise<HttpResponse> {
     let mayHaveHappened = true;
     try {
-      return await this.#exchange(url, request, patienceMs);
+      const response = await this.#exchange(url, request, patienceMs);
+      this.#requireSuccess(url, request, response);
+      return response;
     } catch (error) {
       mayHaveHappened = !hadNoEffect(error);
       throw error;
@@ -284,23 +254,50 @@ export class NodeHttpClient implements HttpClient {
     }
   }
 
+  /** A request waits for a node that is restarting, unless it has a patience of its own because another attempt follows. */
   async #exchange(url: string, request: HttpRequest, patienceMs?: number): Promise<HttpResponse> {
-    const { session } = this.#scope;
-    const signal = patienceMs === undefined ? null : AbortSignal.timeout(patienceMs);
-    const init = { ...initOf(request, session), signal };
-    const fetched = await fetch(url + request.path, init).catch((error: Error) => {
-      const { cause } = error;
-      if (textField(cause, 'code') !== 'ECONNREFUSED') throw error;
-      throw new NotConnectedError(messageOf(cause), { cause });
-    });
-    keepCookies(session, fetched.headers);
-    if (fetched.status === UNAUTHORIZED) session.login = undefined;
-    const response = await responseOf(fetched);
-    const failure = failureOf(request, response);
-    if (failure === undefined) return response;
-    if (fetched.status !== UNAUTHORIZED || this.#scope.logIn === undefined)
-      throw new HttpError(failure);
-    const reason = [failure.reason ?? [], describeLogin(session)].flat().join('; ');
+    const { session, connectMs = 0 } = this.#scope;
+    const { path, body } = request;
+    const signal = patienceMs === undefined ? undefined : AbortSignal.timeout(patienceMs);
+    for (let waitedMs = RECONNECT_MS; ; waitedMs += RECONNECT_MS) {
+      const cookie = session.cookiesFor(path);
+      const headers = { ...(cookie && { cookie }), ...session.credentials, ...request.headers };
+      try {
+        const method = methodOf(request);
+        const response = await exchange(url + path, { method, body, headers, signal });
+        session.keepCookies(path, response.headers);
+        return response;
+      } catch (cause) {
+        if (textField(cause, 'code') !== 'ECONNREFUSED') throw cause;
+        if (signal !== undefined || waitedMs > connectMs)
+          throw new NotConnectedError(messageOf(cause), { cause });
+      }
+      await pause(RECONNECT_MS);
+    }
+  }
+
+  /** Throws an HttpError unless the response shows that the request happened. */
+  #requireSuccess(url: string, request: HttpRequest, response: HttpResponse): void {
+    const { session, login, onServerError } = this.#scope;
+    const { status } = response;
+    const isLoginDemanded = login?.isDemanded(response) === true;
+    // A logout redirects to the login page too, so such a request may still have happened.
+    const stated = isLoginDemanded ? 'info' : statedOutcome(request, response);
+    const failure = failureOf(response, stated);
+    if (failure === undefined) return;
+
+    const isDenied = status === UNAUTHORIZED || status === FORBIDDEN;
+    if (login !== undefined && (isLoginDemanded || isDenied || isRedirect(response))) session.end();
+    if (status >= 500 && stated === undefined) {
+      onServerError?.({
+        node: this.#nodes.get(url) as number,
+        request: `${methodOf(request)} ${request.path}`,
+        status,
+        ...(failure.reason !== undefined && { body: failure.reason }),
+      });
+    }
+    if (status !== UNAUTHORIZED || login === undefined) throw new HttpError(failure);
+    const reason = [failure.reason ?? [], session.describeLogin()].flat().join('; ');
     throw new HttpError({ ...failure, reason });
   }
 }

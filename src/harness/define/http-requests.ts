@@ -2,6 +2,7 @@
 
 import type { Prng } from '../../base/prng.ts';
 import { FINAL_CLIENT_ID, textField } from '../../checker/report.ts';
+import { type ClassifyError, speaksHttp } from '../interfaces/client-driver.ts';
 import type { System } from '../interfaces/system.ts';
 import type { OperationContext } from '../interfaces/workload.ts';
 import { HarnessError } from '../support/harness-error.ts';
@@ -10,13 +11,15 @@ import type { Draft } from './drawn-operations.ts';
 import {
   type HttpClient,
   HttpError,
+  type HttpLogin,
   type HttpRequest,
-  type HttpResponse,
-  HttpSession,
+  isRedirect,
   isSafeMethod,
   methodOf,
   type NodeHttpClient,
 } from './http-client.ts';
+import type { HttpResponse } from './http-exchange.ts';
+import { HttpSession } from './http-session.ts';
 import { refuseUnknownMembers, requireMembers } from './required-members.ts';
 
 /** A constant, or a function of the operation's value and key. */
@@ -42,6 +45,11 @@ export interface LoginDefinition extends Omit<RequestDefinition, 'result'> {
    * property of the response body, or of an object nested in the body.
    */
   token?(response: HttpResponse): string | Readonly<Record<string, string>> | undefined;
+  /**
+   * Returns true for a response which shows that the session has ended. The request then counts as one that may have happened, and the
+   * client logs in again. Default: a redirect to the path of this request, or to a path below it.
+   */
+  isLoggedOut?(response: HttpResponse): boolean;
 }
 
 /** The properties that only a workload with an HTTP client has. */
@@ -49,8 +57,8 @@ export interface HttpWorkloadDefinition<Value = number> {
   /** Operations that are one HTTP request each, by name. */
   readonly requests?: Readonly<Record<string, RequestDefinition<Value>>>;
   /**
-   * Requests that log a client in. Each client sends them before its first operation, and again after a 401 response. Only the last request
-   * has to succeed, so an earlier request can register a user that may already exist.
+   * Requests that log a client in. Each client sends them before its first operation, and again when its session has ended. Only the last
+   * request has to succeed, so an earlier request can register a user that may already exist.
    */
   readonly login?: LoginDefinition | readonly LoginDefinition[];
 }
@@ -76,8 +84,10 @@ const COMMON_RULES = {
   outcome: RULES.condition,
 } satisfies Record<string, Rule>;
 
-function checkRequest(subject: string, request: object, own: 'result' | 'token'): void {
-  const rules: Record<string, Rule> = { ...COMMON_RULES, [own]: RULES.condition };
+const REQUEST_RULES = { ...COMMON_RULES, result: RULES.condition };
+const LOGIN_RULES = { ...COMMON_RULES, token: RULES.condition, isLoggedOut: RULES.condition };
+
+function checkRequest(subject: string, request: object, rules: Record<string, Rule>): void {
   checkArgument(subject, request, [
     "an object such as { method: 'POST', path: '/orders' }",
     (value) => value?.constructor === Object,
@@ -111,11 +121,57 @@ function usualToken({ body }: HttpResponse): string | undefined {
   return places.flatMap((place) => TOKEN_NAMES.map((name) => textField(place, name))).find(Boolean);
 }
 
+/** True for a redirect to the page of this request. Some frameworks show their form below it, as `/session/new` for `/session`. */
+function redirectsTo({ path }: HttpRequest, response: HttpResponse): boolean {
+  const folderOf = (address: string): string =>
+    `${URL.parse(address, 'http://app')?.pathname}/`.replace(/\/+$/, '/');
+  const location = response.headers.get('location');
+  if (!isRedirect(response) || location === null || folderOf(path) === '/') return false;
+  return folderOf(location).startsWith(folderOf(path));
+}
+
+/** `value` is the number of the client. */
+function loginOf(
+  steps: readonly LoginDefinition[],
+  session: HttpSession,
+  value: number,
+): HttpLogin {
+  return {
+    async run(anonymous) {
+      for (const step of steps) {
+        try {
+          const response = await anonymous.request(requestOf(step, { value }));
+          const token = (step.token ?? usualToken)(response);
+          if (typeof token === 'string') session.credentials = { authorization: `Bearer ${token}` };
+          else session.credentials = token ?? session.credentials;
+        } catch (error) {
+          const cause = error instanceof HttpError ? error : (error as Error).cause;
+          if (step === steps.at(-1) || !(cause instanceof HttpError)) throw error;
+        }
+      }
+    },
+    isDemanded(response) {
+      const own = steps.find((step) => step.isLoggedOut !== undefined);
+      if (own !== undefined) return own.isLoggedOut?.(response) === true;
+      // An earlier request may register the user at a path such as `/users`, below which the application has other pages.
+      const last = steps.at(-1) as LoginDefinition;
+      return isRedirect(response) && redirectsTo(requestOf(last, { value }), response);
+    },
+  };
+}
+
+/** What `perform` needs to know about the workload and its system. */
+interface Setting {
+  readonly timeoutMs: number;
+  readonly errorOf: ClassifyError;
+}
+
 class HttpWorkload {
   /** The workload's own functions, and one for each request. */
   readonly operations: Readonly<Record<string, Operation>>;
   /** The names of the requests whose methods change nothing. */
   readonly reads: readonly string[];
+  readonly #requests: readonly string[];
   readonly #logins: readonly LoginDefinition[];
 
   constructor(
@@ -125,7 +181,7 @@ class HttpWorkload {
   ) {
     const operations = { ...functions };
     for (const [f, request] of Object.entries(requests)) {
-      checkRequest(`the request ${f} of the workload ${name}`, request, 'result');
+      checkRequest(`the request ${f} of the workload ${name}`, request, REQUEST_RULES);
       if (f in functions) {
         throw new HarnessError(
           'definition-invalid',
@@ -142,8 +198,14 @@ class HttpWorkload {
     this.reads = Object.entries(requests)
       .filter(([, request]) => isSafeMethod(methodOf(request)))
       .map(([f]) => f);
+    this.#requests = Object.keys(requests);
     this.#logins = [login].flat();
-    for (const one of this.#logins) checkRequest(`the login of the workload ${name}`, one, 'token');
+    for (const one of this.#logins)
+      checkRequest(`the login of the workload ${name}`, one, LOGIN_RULES);
+  }
+
+  isRequest(f: string): boolean {
+    return this.#requests.includes(f);
   }
 
   /** Returns the default `draw`: all operations but the final ones are equally likely, and each has its id as its value. */
@@ -153,28 +215,31 @@ class HttpWorkload {
     return (random, id) => ({ f: random.pick(names), value: id });
   }
 
-  /** Returns the client for one operation, with the session that the earlier operations of this client have left. */
-  clientFor(opened: NodeHttpClient, context: OperationContext, timeoutMs: number): HttpClient {
-    const { lasting, prng, client } = context;
+  /** Runs one operation. Its client has the session that the earlier operations of this client have left. */
+  async perform(
+    opened: NodeHttpClient,
+    context: OperationContext,
+    { timeoutMs, errorOf }: Setting,
+    operation: (client: HttpClient) => unknown,
+  ): Promise<unknown> {
+    const { lasting, prng, serverError } = context;
     const session = (lasting.get(SESSION) as HttpSession | undefined) ?? new HttpSession();
     lasting.set(SESSION, session);
     // The clients of the final operations use the account of the first client.
-    const value = client < FINAL_CLIENT_ID ? client : 0;
-    const logIn = async (anonymous: HttpClient): Promise<void> => {
-      session.credentials = {};
-      for (const login of this.#logins) {
-        try {
-          const response = await anonymous.request(requestOf(login, { value }));
-          const token = (login.token ?? usualToken)(response);
-          if (typeof token === 'string') session.credentials = { authorization: `Bearer ${token}` };
-          else session.credentials = token ?? session.credentials;
-        } catch (error) {
-          const cause = error instanceof HttpError ? error : (error as Error).cause;
-          if (login === this.#logins.at(-1) || !(cause instanceof HttpError)) throw error;
-        }
-      }
-    };
-    return opened.within({ session, prng, timeoutMs, ...(this.#logins.length > 0 && { logIn }) });
+    const value = context.client < FINAL_CLIENT_ID ? context.client : 0;
+    const client = opened.within({
+      session,
+      prng,
+      timeoutMs,
+      connectMs: timeoutMs / 2,
+      login: this.#logins.length === 0 ? undefined : loginOf(this.#logins, session, value),
+      onServerError: serverError,
+    });
+    try {
+      return await operation(client);
+    } catch (error) {
+      throw errorOf(error)?.isDefinite === true ? client.refuse(error) : error;
+    }
   }
 }
 
@@ -187,13 +252,13 @@ interface Given extends HttpWorkloadDefinition<never> {
 
 /** If the clients of the system speak HTTP, `plain` has the requests as `operations`, and the default `draw`. */
 export function withoutRequests(
-  { client }: System,
+  system: System,
   given: object,
 ): { readonly plain: object; readonly http?: HttpWorkload } {
   const definition = given as Given;
   const { requests, login, ...others } = definition;
   const { name, final = [], operations } = others;
-  if (client.kind === 'core' || client.speaksHttp !== true) {
+  if (!speaksHttp(system)) {
     if ((requests ?? login) === undefined) return { plain: given };
     throw new HarnessError(
       'definition-invalid',

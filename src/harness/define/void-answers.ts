@@ -13,9 +13,8 @@ import { READING } from '../judge/workload-mistakes.ts';
 const WRITING =
   /^(write|put|set|cas|add|append|insert|update|remove|delete|enqueue|push|send|publish|transfer|txn|(acquire|release)(-\w+)?)$/;
 
-/** True if the drawn value does not stand in for a missing answer. A module is the tested code, so any function of it may be a read. */
-export const staysVoid = (f: string, isModule: boolean): boolean =>
-  isModule ? !WRITING.test(f) : READING.test(f);
+/** True if the drawn value does not stand in for a missing answer. An operation of any other name may be a read. */
+export const staysVoid = (f: string): boolean => !WRITING.test(f);
 
 /** An operation of another name that never returns anything may be a read or a write. The verdict must be the same for both. */
 export function judgeBothWays(
@@ -40,8 +39,8 @@ export function judgeBothWays(
     results.every(({ verdict }) => verdict === 'pass');
   if (passes(asReads) === passes(asWrites)) return asWrites;
   const summary =
-    `${[...unclear].join(' and ')} of the module never returned anything, and the verdict depends on what that means. ` +
-    'Let a read that finds nothing return null. Let a write return its value, or take `invoke.value` in the check';
+    `${[...unclear].join(' and ')} never returned anything, and the verdict depends on what that means. ` +
+    'Let a read that finds nothing return null. Let a write return its value, or list the reads in `reads` of the workload';
   return [
     {
       checker: name,

@@ -5,15 +5,19 @@ import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pa
 import type { Observation } from '../interfaces/invariant.ts';
 import type { DiskEvent } from '../interfaces/machines.ts';
 import type { Searched } from '../interfaces/search.ts';
+import type { ServerError } from '../interfaces/workload.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
 import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
 import type { FactSource } from './faults.ts';
 import { Timeline } from './timeline.ts';
 
-/** A node has answered none of so many calls, or of those of one operation, or so many calls have not ended. */
+/**
+ * A node has answered none of so many calls, or of those of one operation, or so many calls have not ended. With `refusals`, it has
+ * refused so many calls of an operation that other nodes serve.
+ */
 export interface Stuck {
-  readonly what: 'node' | 'operation' | 'key' | 'call';
+  readonly what: 'node' | 'operation' | 'key' | 'call' | 'refusals';
   readonly node: number;
   /** The index of the first invocation. */
   readonly first: number;
@@ -41,6 +45,8 @@ interface Notes {
   /** A fresh client sends a request to this node after a failover. */
   readonly 'old-leader': { readonly node: number };
   readonly stuck: Stuck;
+  /** No fault explains it. `entry` is the index of its operation's invocation. */
+  readonly 'server-error': ServerError & { readonly entry: number };
   /** The violation for which the workload phase ended early. */
   readonly decided: string;
   readonly unsettled: Unsettled;

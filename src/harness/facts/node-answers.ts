@@ -24,6 +24,10 @@ export interface Track {
   answeredNs: number;
   /** The calls since the last answer. */
   unanswered: Call[];
+  /** Negative before the first success. */
+  succeededNs: number;
+  /** The refused calls since the last success. */
+  refused: Call[];
   /** A call has succeeded in the present role of the node. */
   hasServed: boolean;
 }
@@ -31,6 +35,9 @@ export interface Track {
 /** The call ended with an error of the system, and not with one of the network. */
 const isRejection = ({ completion: { type, error = '' } }: Call): boolean =>
   type === 'info' && !NO_ANSWER_ERRORS.has(error);
+
+/** Each node may count the requests for a rate limit by itself. */
+const RATE_LIMITED = 'HTTP 429';
 
 export class NodeAnswers {
   readonly #takesProgress: (node: number) => boolean;
@@ -41,6 +48,8 @@ export class NodeAnswers {
   readonly #roles = new Map<number, RoleSeen>();
   readonly #invokes = new Map<HistoryEntry['process'], HistoryEntry>();
   readonly #movable = new Set<string>();
+  /** The writes that some node refused at first, as a follower does, and served later. */
+  readonly #movedByRefusal = new Set<string>();
   /** The tracks of keys that have had several calls without an answer. */
   readonly #silentKeys = new Set<Track>();
   #hasGroups = false;
@@ -75,6 +84,17 @@ export class NodeAnswers {
   /** In a system with groups, the keys that a node has served and now does not. Its answers for other groups would hide them. */
   get silentKeys(): readonly Track[] {
     return [...this.#silentKeys].filter((track) => this.isRequired(track));
+  }
+
+  /** The operations that a node has refused several times in a row, while another node has served them. */
+  get refusing(): readonly Track[] {
+    const all = [...this.#tracks.values()];
+    return all.filter(({ f, refused }) => {
+      if (f === undefined || refused.length < MIN_CALLS || this.#movedByRefusal.has(f))
+        return false;
+      const sinceNs = (refused[0] as Call).completion.time;
+      return all.some((other) => other.f === f && other.succeededNs > sinceNs);
+    });
   }
 
   ofNode(node: number): Track | undefined {
@@ -148,7 +168,20 @@ export class NodeAnswers {
       track.answeredNs = time;
       track.unanswered = [];
       track.hasServed ||= type === 'ok' && isInRole;
+      if (f !== undefined && key === undefined) this.#noteResponse(track, call);
     }
+  }
+
+  #noteResponse(track: Track, call: Call): void {
+    const { f, type, time, error } = call.completion;
+    if (type !== 'ok') {
+      if (error !== RATE_LIMITED) track.refused.push(call);
+      return;
+    }
+    if (track.succeededNs < 0 && track.refused.length >= MIN_CALLS && !this.#isRead(f))
+      this.#movedByRefusal.add(f);
+    track.succeededNs = time;
+    track.refused = [];
   }
 
   #trackOf(node: number, f: string | undefined, key?: string): Track {
@@ -162,6 +195,8 @@ export class NodeAnswers {
       ...(key !== undefined && { key }),
       answeredNs: -1,
       unanswered: [],
+      succeededNs: -1,
+      refused: [],
       hasServed: false,
     };
     tracks.set(name, track);

@@ -216,6 +216,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       ),
       ...(knobPrng && system.planner?.ending?.(cluster, params, stream('end'))),
       quietMs: final === undefined || hasTrialReads(final) ? undefined : final.quietMs,
+      idleMs: isSimulated ? limits?.idleMs : undefined,
       ...scenario?.final,
     }),
     modesEveryMs: scenario?.modesEveryMs,

@@ -107,6 +107,9 @@ interface WithClient {
 
 export const usesLibrary = ({ client }: WithClient): boolean => client.kind !== 'core';
 
+export const speaksHttp = ({ client }: WithClient): boolean =>
+  client.kind !== 'core' && client.speaksHttp === true;
+
 /** For the parts of a world that run only cores. */
 export function coreDriverOf({ client }: WithClient): CoreDriver {
   assert(client.kind === 'core', 'the clients of the system are cores');

@@ -8,6 +8,14 @@ export interface QueryResult {
   readonly rows: readonly Row[];
 }
 
+/** The database has rejected a query because of its text or of the data, and not because of a fault. */
+export class QueryError extends Error {
+  override readonly name = 'QueryError';
+}
+
+/** Sent instead of SQL, because each database has its own catalogue. The result is the greatest integer key below 10^9 of any table, or 0. */
+export const GREATEST_KEY = 'the greatest key';
+
 export interface Invariant {
   readonly name: string;
   /**
@@ -53,6 +61,12 @@ export interface Observation {
   readonly values?: readonly string[];
   /** The sent values that the query returned before the first operation. They prove nothing. */
   readonly initial?: readonly string[];
-  /** For `exactly-once`: the number of new rows whose values no operation has sent. */
+  /** For `exactly-once`: the number of new rows whose values none of the invariant's operations has sent. */
   readonly foreign?: number;
+  /** The new rows whose values no operation at all has sent. `isOwn`: the application also wrote such rows while it got no requests. */
+  readonly unsent?: {
+    readonly count: number;
+    readonly sample?: QueryResult;
+    readonly isOwn?: true;
+  };
 }

@@ -44,6 +44,7 @@ export interface ClientHooks {
     plan: Pick<Plan, 'seed' | 'cluster'>,
     client: number,
     generated: GeneratedOperations,
+    idOffset: number,
   ): Iterable<PlanOperation>;
   /** Creates the services that respond to `external` calls, by name. Each run gets new services. */
   services?(): ReadonlyMap<string, Service>;
@@ -72,6 +73,8 @@ export interface Limits {
   readonly pipeline?: number | undefined;
   /** Present if each node has to respond, and each call has to end, while no fault is active. */
   readonly progress?: ProgressLimits | undefined;
+  /** Present if the system may do its work late. A simulation lets so many milliseconds pass after the last operation. */
+  readonly idleMs?: number | undefined;
   /** Present if each kind of operation has to work before the first fault of a default run. */
   readonly firstCalls?: FirstCalls | undefined;
 }
@@ -81,6 +84,8 @@ export interface FirstCalls {
   readonly withinMs: number;
   /** A refusal does not show that an operation works, because a wrong path or body of a request is refused too. */
   readonly mustSucceed: boolean;
+  /** The first fault comes no earlier, so that errors show which need no fault. */
+  readonly calmMs: number;
 }
 
 interface ProgressLimits {
@@ -190,6 +195,18 @@ export interface OperationContext {
   readonly beginCall?: (() => () => void) | undefined;
   /** Reports an assertion that the operation has thrown, also after its timeout. */
   readonly assertionFailed?: ((assertion: Assertion) => void) | undefined;
+  /** Reports an internal error of a node, also if another attempt succeeds. */
+  readonly serverError?: ((error: ServerError) => void) | undefined;
+}
+
+/** A response with status 5xx that the test does not expect. */
+export interface ServerError {
+  readonly node: number;
+  /** The method and the path. */
+  readonly request: string;
+  readonly status: number;
+  /** The beginning of the response's text. */
+  readonly body?: string;
 }
 
 /** The operations that the plan lists for a client, and then the generated ones. */
@@ -197,12 +214,13 @@ export function* operationsOf(
   plan: Pick<Plan, 'seed' | 'cluster'>,
   { id, ops, generated }: PlanClient,
   { clients }: Pick<Workload, 'clients'>,
+  idOffset = 0,
 ): Generator<PlanOperation, void> {
   yield* ops;
   if (generated === undefined) return;
   let index = 0;
   for (const operation of required(
-    clients?.generate?.(plan, id, generated),
+    clients?.generate?.(plan, id, generated, idOffset),
     'a generator of operations',
   )) {
     if (index++ >= ops.length) yield operation;

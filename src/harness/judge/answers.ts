@@ -77,8 +77,11 @@ export function answersGoal(workload: Workload, evidence: Evidence): Goal {
     workload.clients?.meaningOf?.(completion?.error ?? '') === 'gave-up';
   const answered = asked.filter((one) => hasAnswer(one) && !hasGivenUp(one)).length;
   const isReached = 2 * answered >= asked.length;
+  const unanswered = asked.flatMap((one) => (hasAnswer(one) ? [] : (one.completion ?? [])));
   const help =
-    mayBeSlow && !isReached ? '; --nemesis-interval 30s leaves more time between faults' : '';
+    mayBeSlow && !isReached
+      ? `; ${errorsIn(unanswered)}; --nemesis-interval 30s leaves more time between faults`
+      : '';
   return {
     name: `half of the operations that began with ${isMajorityEnough ? 'a quorum' : 'all nodes'} connected were answered`,
     isOwed: asked.length > 0,

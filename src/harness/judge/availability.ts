@@ -10,6 +10,7 @@ import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { clausesOf, inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import { type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
+import type { System } from '../interfaces/system.ts';
 import { CLIENTS, type ServerExit } from '../interfaces/world.ts';
 import { processEnding } from '../output/last-words.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -168,6 +169,14 @@ export function checkAvailability(recording: Recording): CheckResult {
       anomalies[0]?.message ?? 'all nodes served after the start and after everything was healed',
     anomalies,
   };
+}
+
+/** For a violation. `mayCrash` does not allow a loop of crashes. */
+export function crashAdvice({ nodes }: System, { exits }: Recording): string[] {
+  const ofNodes = exits.filter(({ node, excuse }) => node !== CLIENTS && excuse === undefined);
+  const isLoop = ofNodes.some(({ loopLength }) => loopLength !== undefined);
+  if (nodes.crashes !== 'reported' || ofNodes.length === 0 || isLoop) return [];
+  return ['if a node may exit and rely on its supervisor, set `mayCrash: true` in the system'];
 }
 
 /** The notes about exits that are no violation. */

@@ -14,7 +14,7 @@ import {
   operationText,
 } from '../../checker/jepsen/elements.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
-import type { CheckResult } from '../../checker/verdict.ts';
+import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { inClauses } from '../../checker/wording.ts';
 import type { Invariant, Observation, QueryResult } from '../interfaces/invariant.ts';
 
@@ -27,6 +27,11 @@ export interface Observed {
 /** The kind of anomaly for rows that a longer wait might have removed. */
 export const ROWS_REMAIN = 'rows-remain';
 
+const ROWS_UNSENT = 'rows-unsent';
+
+const ROWS_NOT_STORED = '. In CI the rows are not stored: replay the run to see them';
+const IF_STORED =
+  ". If the application stores such requests by design, exclude them in the query, or set the request's `outcome`";
 const AT_START =
   'The row was there before the first operation, and several nodes had written. If --nodes 1 passes, their first starts race';
 const WRITERS_MAX = 3;
@@ -76,10 +81,7 @@ function checkEmpty(
   if (count === 0) return;
   const rows = sample === undefined ? [] : describeRows(sample);
   const when = kind === 'always-empty' ? 'returned' : 'still returned';
-  const example =
-    rows[0] === undefined
-      ? '. In CI the rows are not stored: replay the run to see them'
-      : `, such as ${rows[0]}`;
+  const example = rows[0] === undefined ? ROWS_NOT_STORED : `, such as ${rows[0]}`;
   const { operations, text } = writersOf(writes, value);
   const wording = inClauses(
     name,
@@ -145,14 +147,14 @@ function describeAbsentKind(
 function checkOnce(
   { name, namesOperations }: Invariant,
   writes: readonly Operation[],
-  { value: observation }: Observed,
+  { value: observation, time }: Observed,
 ): CheckResult {
-  const { values = [], foreign = 0, sinceIndex, isEarly, sample } = observation;
+  const { values = [], foreign = 0, sinceIndex, isEarly, sample, unsent } = observation;
   const initial = new Set(observation.initial);
   const findings = new Findings();
   const result = (): CheckResult =>
     findings.result(name, 'values', 'Each acknowledged value was returned once');
-  if (values.length === 0 && foreign > 0) {
+  if (values.length === 0 && foreign > 0 && unsent?.isOwn !== true) {
     const [row] = sample === undefined ? [] : describeRows(sample);
     const example = row === undefined ? '' : `, such as ${row}`;
     findings.leaveOpen(
@@ -192,15 +194,42 @@ function checkOnce(
     } else if (count === 1 && senders.every(isRefused) && isEarly !== true) {
       const refused = `${operationText(first)} was refused (${first.completion?.error})`;
       findings.add({
-        ...anomaly('refused-write-happened', inClauses(refused, `, but ${returned}`), first),
+        ...anomaly(
+          'refused-write-happened',
+          inClauses(refused, `, but ${returned}`, IF_STORED),
+          first,
+        ),
         property: property('Wrong answer'),
       });
     }
   }
   findings.looked = acknowledged.length;
   if (foreign > 0) findings.count('rows of no operation', foreign);
-  reportLoss(findings, name, lost, acknowledged.length);
+  if (unsent !== undefined && unsent.isOwn !== true && isEarly !== true)
+    findings.add(unsentRows(name, unsent, time));
+  const hasOtherKinds = !namesOperations && new Set(writes.map(({ f }) => f)).size > 1;
+  reportLoss(findings, name, lost, acknowledged.length, hasOtherKinds);
   return result();
+}
+
+function unsentRows(
+  name: string,
+  { count, sample }: NonNullable<Observation['unsent']>,
+  time: number,
+): Anomaly {
+  const rows = sample === undefined ? [] : describeRows(sample);
+  const wording = inClauses(
+    name,
+    `: its query returns ${counted(count, 'new row')} that no operation sent`,
+    rows[0] === undefined ? ROWS_NOT_STORED : `, such as ${rows[0]}`,
+    '. If the application writes such rows by design, exclude them in the query',
+  );
+  return {
+    time,
+    ...anomaly(ROWS_UNSENT, wording),
+    property: property('Invariant broken'),
+    story: rows,
+  };
 }
 
 function reportLoss(
@@ -208,10 +237,14 @@ function reportLoss(
   name: string,
   lost: readonly Operation[],
   acknowledged: number,
+  hasOtherKinds: boolean,
 ): void {
   const [first] = lost;
   if (first === undefined) return;
-  const message = `${operationText(first)} succeeded, but the query of "${name}" does not return it`;
+  const advice = hasOtherKinds
+    ? `. If the query is not about ${first.f}, name its operations in \`of\``
+    : '';
+  const message = `${operationText(first)} succeeded, but the query of "${name}" does not return it${advice}`;
   findings.noteLoss(lost.map(endOf), acknowledged);
   findings.add({
     ...anomaly('element-lost', message, first),

@@ -17,6 +17,7 @@ import { factsOf } from '../facts/facts.ts';
 import { OWN_CLUSTER } from '../facts/needs.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';
 import { PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
+import { speaksHttp } from '../interfaces/client-driver.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { isInContainers } from '../interfaces/nodes.ts';
 import { observerOf, systemCauses, systemCheckers } from '../interfaces/observer.ts';
@@ -31,7 +32,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
 import { assertions, unreachedAssertions } from './assertions.ts';
-import { checkAvailability, checkServersLived, excusedExits } from './availability.ts';
+import { checkAvailability, checkServersLived, crashAdvice, excusedExits } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
 import { violationReasons } from './finding-text.ts';
@@ -39,8 +40,11 @@ import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
 import { nodeProgress, unservedNotes } from './node-progress.ts';
 import { searchChecker } from './search.ts';
+import { serverErrors } from './server-errors.ts';
+import { uncheckedLeaders } from './single-leader.ts';
 import { stallReasons, unlessStalled } from './stalls.ts';
 import { unlessUnsettled } from './unsettled.ts';
+import { lateWorkAdvice, watchNotes } from './watch-notes.ts';
 import { mayBeMisconfigured } from './workload-mistakes.ts';
 
 export interface Judgement {
@@ -118,6 +122,7 @@ export function checkersIn(workloads: Iterable<Runnable>): readonly CheckerInfo[
     ...withClients.flatMap(({ checkers }) => checkers),
     answers,
     ...(withClients.some(({ limits }) => limits?.progress) ? [nodeProgress] : []),
+    ...(systems.some(speaksHttp) ? [serverErrors] : []),
     ...systems.flatMap(systemCheckers),
     ...lives,
   ];
@@ -220,6 +225,7 @@ export function judge(
       // A stuck node explains the missing answers, and its finding names the fault.
       if (factsOf(evidence).notes('stuck').length === 0) run([answers], ofClients);
       run([nodeProgress], ofClients);
+      run([serverErrors], ofClients);
     }
     run(systemCheckers(system), evidence);
   }
@@ -241,7 +247,16 @@ export function judge(
       ? [
           ...faultNotes(evidence, workload),
           ...(ofClients === undefined ? [] : unservedNotes(ofClients)),
+          ...(ofClients === undefined ? [] : watchNotes(ofClients.workload, recording)),
+          ...uncheckedLeaders(system, plan.cluster.nodes),
           ...unreachedAssertions(goals),
+        ]
+      : [];
+  const advice =
+    verdict === 'violation' && ofClients !== undefined
+      ? [
+          ...lateWorkAdvice(ofClients.workload, recording, checks),
+          ...crashAdvice(system, recording),
         ]
       : [];
   const all = [
@@ -258,6 +273,7 @@ export function judge(
     reasons: all.toSpliced(
       verdict === 'violation' ? 3 : 1,
       0,
+      ...advice,
       ...serviceEnds
         .filter(({ state }) => state !== 'premise' || verdict === 'pass')
         .filter(

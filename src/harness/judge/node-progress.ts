@@ -13,6 +13,7 @@ import { inClauses, type Wording } from '../../checker/wording.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf, type Stuck } from '../facts/facts.ts';
 import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
+import { speaksHttp } from '../interfaces/client-driver.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -20,8 +21,13 @@ import { requiredKinds } from '../interfaces/workload-goals.ts';
 import { faultKindsOf, leavesAlive } from '../nemesis/faults.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
-const IF_REFUSAL =
-  'If the node rejects it by design, accept that error in `isRefusal`, or give the system `role`';
+/** A pass mentions a node that has refused so many calls in a row. */
+const NOTED_REFUSALS = 10;
+
+function ifRefusal({ system }: Workload): string {
+  const option = speaksHttp(system) ? "the request's `outcome`" : '`isRefusal`';
+  return `If the node rejects it by design, accept that error in ${option}, or give the system \`role\``;
+}
 
 interface Run {
   readonly workload: Workload;
@@ -44,7 +50,7 @@ export const nodeProgress: Checker<Run> = {
     for (const { value, time } of factsOf(evidence).notes('stuck')) {
       findings.add({
         kind: `stuck-${value.what}`,
-        ...describe(value, time, evidence),
+        ...describe(value, time, run),
         entries: [value.first],
         time,
         nodes: [value.node],
@@ -79,7 +85,7 @@ function whatWasNotSeen({ workload, evidence }: Run, answers: NodeAnswers): stri
     const none = `node ${node} responded to none of ${counted(failed.length, 'call')}`;
     if (f !== undefined) {
       if (failed.length >= MIN_CALLS && !answers.isOfReplica(track))
-        return `${none} of ${f} ${when} (${errorsOf(track)}). ${IF_REFUSAL}`;
+        return `${none} of ${f} ${when} (${errorsOf(track)}). ${ifRefusal(workload)}`;
     } else if (failed.length >= (answeredNs < healedNs ? 1 : MIN_CALLS)) {
       const advice = answers.isOfReplica(track) ? '. If it is a replica, add a read' : '';
       return `${none} ${when} (${errorsOf(track)})${advice}`;
@@ -112,6 +118,12 @@ export function unservedNotes(run: Run): string[] {
   const idle = nodesTaking('clients', system, plan.cluster.nodes).filter((one) => !called.has(one));
   return [
     ...rejected.map((track) => `node ${track.node} never served ${track.f} (${errorsOf(track)})`),
+    ...answers.refusing
+      .filter(({ refused }) => refused.length >= NOTED_REFUSALS && speaksHttp(system))
+      .map(
+        ({ node, f, refused }) =>
+          `node ${node} refused its last ${refused.length} calls of ${f}, which other nodes served`,
+      ),
     ...unjudgedFailover(run),
     ...(idle.length === 0 ? [] : [`no client called node ${idle.join(', ')}: raise --concurrency`]),
   ];
@@ -142,7 +154,7 @@ function unjudgedFailover({ workload, evidence }: Run): string[] {
   return [];
 }
 
-function describe(stuck: Stuck, time: number, evidence: Evidence): Wording {
+function describe(stuck: Stuck, time: number, { workload, evidence }: Run): Wording {
   const { what, node, first, calls, failover } = stuck;
   const { history, plan, faults = [] } = evidence;
   const invoke = required(history[first], 'the first call of a stuck node');
@@ -163,6 +175,13 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): Wording {
   const served = what === 'key' ? `${invoke.f} of the key ${invoke.key}` : invoke.f;
   const errors = errorsIn(history.slice(first).filter((one) => isOwn(one) && one.time <= time));
   const since = `at ${formatTime(invoke.time)}`;
+  if (what === 'refusals') {
+    return inClauses(
+      `node ${node} has refused every ${served} since ${formatTime(invoke.time)}, which other nodes still serve`,
+      `: it refused ${counted(calls, 'call')} until ${formatTime(time)}, also from clients that succeed on other nodes, ${calm} (${errors})`,
+      '. If only a leader serves it, give the system `role`',
+    );
+  }
   if (failover !== undefined) {
     const fault = faults.find(({ id }) => id === failover.fault);
     const { kind, nodes } = required(fault, 'the fault of a failover');
@@ -178,7 +197,7 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): Wording {
     return inClauses(
       `node ${node} stopped serving ${served} ${since}`,
       `: ${none}`,
-      `. ${IF_REFUSAL}`,
+      `. ${ifRefusal(workload)}`,
     );
   const ends = history.filter(
     (one) =>

@@ -7,8 +7,17 @@ import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, type Span } from '../facts/spans.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { observerOf } from '../interfaces/observer.ts';
+import { reportsRoles } from '../interfaces/roles.ts';
+import type { System } from '../interfaces/system.ts';
 
 const CATCH_UP_NS = 2e9;
+
+/** For a pass. The check is off by default for nodes that elect a leader among themselves, because a deposed leader may still claim its role. */
+export function uncheckedLeaders(system: System, nodes: number): string[] {
+  if (nodes < 2 || !reportsRoles(system) || observerOf(system, 'leaders') !== undefined) return [];
+  return ['two leaders at the same time were not checked. To check that, set `singleLeader: true`'];
+}
 
 export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
   name: 'single-leader',

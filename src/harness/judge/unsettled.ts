@@ -15,6 +15,10 @@ export function mayBeLag({ verdict, loss, anomalies }: CheckResult): boolean {
   return verdict === 'violation' && isLoss && kinds.size === 1;
 }
 
+/** True if the check lacks a write, or the work that should have followed one. */
+export const isAboutMissingWork = ({ loss, anomalies }: CheckResult): boolean =>
+  loss !== undefined || anomalies.some(({ kind }) => kind === ROWS_REMAIN);
+
 function describe({ waitedMs, gained, missing }: Unsettled): string {
   const seconds = Math.round(waitedMs / 1000);
   const rate = Number(((1000 * gained) / waitedMs).toPrecision(2));

@@ -21,6 +21,8 @@ const MIN_AFTER_FAILOVER_MS = 1500;
 /** At most so many faults follow each other without a wait for service. */
 const MAX_BURST = 4;
 const MAX_STRETCHED_MS = 60_000;
+/** The operations last even if each restart of a node takes so long. */
+const SLOW_RESTART_MS = 20_000;
 
 export interface LongFaultOptions {
   /** Nodes report whether they lead. */
@@ -142,6 +144,8 @@ export function reserveForWaits(
     if (fault.insteadOf !== undefined) continue;
     // A wait for service first lets the open faults end.
     reserveMs += pace * lengthOf(fault);
+    if (progressMs > 0 && injects(fault.kind, 'kill', 'power-loss'))
+      reserveMs += SLOW_PACE.afterMs + pace * SLOW_RESTART_MS;
     const stepMs = fault.stopsClock === true ? STEP_TIMEOUT_MS : undefined;
     for (const limitMs of [fault.servingWithinMs, fault.failover?.withinMs, stepMs, stepMs]) {
       if (limitMs !== undefined) reserveMs += SLOW_PACE.afterMs + pace * (limitMs + MAX_CALM_MS);

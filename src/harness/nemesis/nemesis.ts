@@ -44,6 +44,7 @@ import { PlanClock } from './plan-clock.ts';
 import { RareWrites } from './rare-writes.ts';
 import { type ProgressWatch, Reactions } from './reactions.ts';
 import { scriptOrder } from './script-order.ts';
+import { isRecoveringSlowly } from './slow-recovery.ts';
 import { isSubstitute, Substitutes } from './substitutes.ts';
 import { faultsOfServices, Supervisor } from './supervisor.ts';
 import { Triggers } from './triggers.ts';
@@ -350,6 +351,7 @@ export class Nemesis {
       return;
     }
     yield* this.#awaitServiceFor(fault);
+    yield* this.#awaitSlowRecovery();
     const isBlocked = (): boolean => this.#mustWait(fault);
     if (fault.when?.act === SERVICE_WRITE) return yield* this.#beginAfterWrite(fault, fault.when);
     const reporter = fault.when && (yield* this.#triggers.wait(fault.when, rank, isBlocked));
@@ -391,6 +393,13 @@ export class Nemesis {
     const { servingWithinMs, isScripted } = fault;
     if (servingWithinMs === undefined || this.#leftOut.has(fault)) return;
     yield* this.#awaitService(servingWithinMs, isScripted === true ? 'at once' : 'after the heals');
+  }
+
+  *#awaitSlowRecovery(): Task {
+    const { workload } = this.#options;
+    if (workload === undefined || this.#isClosed) return;
+    if (yield* isRecoveringSlowly(this.#context, workload))
+      yield* this.#awaitService(MIN_SERVING_LIMIT_MS, 'after the heals');
   }
 
   *#awaitService(withinMs: number, from: 'at once' | 'after the heals'): Task {

@@ -5,6 +5,9 @@ import type { World } from '../interfaces/world.ts';
 /** A plan has a finite number of operations. So once a wait has lasted `afterMs`, clients pause for at least `pauseMs`. */
 export const SLOW_PACE = { afterMs: 3000, pauseMs: 100 } as const;
 
+/** A simulation may wait for many minutes until a batch job has run. */
+const SLOWEST_PACE = { afterMs: 90_000, pauseMs: 3000 } as const;
+
 interface Alarm {
   readonly dueNs: number;
   readonly action: () => void;
@@ -34,9 +37,9 @@ export class PlanClock {
 
   /** The shortest pause between two operations of a client at this moment. */
   get minPauseMs(): number {
-    const isSlow =
-      this.#waits.size > 0 && this.#world.nowNs() - this.#stoppedNs > SLOW_PACE.afterMs * 1e6;
-    return isSlow ? SLOW_PACE.pauseMs : 0;
+    if (this.#waits.size === 0) return 0;
+    const waitedMs = (this.#world.nowNs() - this.#stoppedNs) / 1e6;
+    return [SLOWEST_PACE, SLOW_PACE].find(({ afterMs }) => waitedMs > afterMs)?.pauseMs ?? 0;
   }
 
   schedule(delayMs: number, action: () => void): void {

@@ -4,11 +4,11 @@
  * rarest first.
  */
 import { race, sleep, type Task, until } from '../../base/task.ts';
-import type { ServiceTarget } from '../interfaces/service-program.ts';
 import type { World } from '../interfaces/world.ts';
 import type { PlanFault } from '../plan/plan.ts';
 import type { FaultKinds } from './faults.ts';
 import type { PlanClock } from './plan-clock.ts';
+import { watchWrites } from './write-watches.ts';
 
 type When = NonNullable<PlanFault['when']>;
 
@@ -63,9 +63,8 @@ export class RareWrites {
   watch(kinds: FaultKinds, nodes: readonly number[]): void {
     const names = new Set([...kinds.values()].flatMap(({ service }) => service ?? []));
     for (const name of names) {
-      const service = this.#world.services?.get(name) as Partial<ServiceTarget> | undefined;
       for (const node of nodes) {
-        service?.linkOf?.(node).watchWrites?.(({ kind, isEmpty }) => {
+        watchWrites(this.#world, name, node, ({ kind, isEmpty }) => {
           // A kill after a write that has changed nothing is not worth a wait.
           if (isEmpty) return false;
           return this.#takes({ node, kind: `${name}: ${kind.slice(0, KIND_CHARACTERS)}` });

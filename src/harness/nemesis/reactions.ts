@@ -36,6 +36,7 @@ export interface ProgressWatch {
   readonly waitMs: number;
   /** True until each node has answered since that time, and each call from before it has ended. */
   isPending(sinceNs: number): boolean;
+  hasAnswered(node: number, sinceNs: number): boolean;
   /** True while the system has failed over under the only open fault, and one of the other nodes has not answered since. */
   readonly isPendingAfterFailover: boolean;
 }

@@ -29,6 +29,8 @@ export interface GeneratedOperations {
   readonly clients: number;
   /** The mean pause before an operation. */
   readonly pauseMs: number;
+  /** The remainders of the ids do not depend on the client, and the run moves the ids past the existing data. */
+  readonly mixesIds?: boolean;
   /** The names that occur in a sample of the first operations. */
   readonly kinds: readonly string[];
   /** The hash of that sample. Through it, a change of the generator changes the hash of the plan. */
@@ -243,6 +245,8 @@ export interface Plan {
     readonly timeoutMs: number;
     /** Clients are quiet for so long before the last reads, so that every server learns of every write. */
     readonly quietMs?: number;
+    /** A simulation lets so much time pass after the last operation, so that late background work is checked too. */
+    readonly idleMs?: number;
     /** A server stays down while the clients go on after the heal. The others must serve without it. */
     readonly missing?: number;
     /** So many clients end without closing their sessions, one after the other. Then all are quiet until these must have ended. */
@@ -332,6 +336,7 @@ const planSchema = object<Plan>({
         count,
         clients: count,
         pauseMs: millis,
+        mixesIds: z.boolean().optional(),
         kinds: z.array(z.string()),
         sampleHash: z.string(),
       }).optional(),
@@ -396,6 +401,7 @@ const planSchema = object<Plan>({
     settleMs: millis,
     timeoutMs: millis,
     quietMs: millis.optional(),
+    idleMs: millis.optional(),
     missing: count.optional(),
     crashes: count.optional(),
   }),

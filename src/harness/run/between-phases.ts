@@ -9,6 +9,7 @@ import type { PlanOperation } from '../plan/plan.ts';
 import type { RunContext } from './client-runner.ts';
 import {
   areAnswers,
+  idleMsOf,
   OF_PREFIXES,
   patienceMsOf,
   pauseAfterMs,
@@ -39,7 +40,7 @@ export function betweenPhases(
     const [certain] = violationsIn(violationsWith(run, []).filter(isOfPrefix));
     if (certain !== undefined || !triesReads) return certain;
     const startNs = world.nowNs();
-    const finding = yield* awaitStandstill(run, nodes, reads, withinMs);
+    const finding = yield* awaitStandstill(run, nodes, reads, Math.max(withinMs, idleMsOf(run)));
     triesReads = world.nowNs() - startNs < SLOW_MS * 1e6;
     return finding;
   };

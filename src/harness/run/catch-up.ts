@@ -10,9 +10,11 @@ import type { Ending } from '../history/outcome.ts';
 import { mayBeLag } from '../judge/unsettled.ts';
 import { canonicalJson, toJson } from '../plan/plan-hash.ts';
 import type { RunContext } from './client-runner.ts';
+import { requireRepeatable } from './consuming-reads.ts';
 import {
   areAnswers,
   CERTAIN_MS,
+  idleMsOf,
   patienceMsOf,
   pauseAfterMs,
   readEverywhere,
@@ -31,15 +33,17 @@ const REPEAT_MS = 2000;
 export class Patience {
   readonly #run: RunContext;
   readonly #withinMs: number;
+  readonly #upperMs: number;
   readonly #startNs: number;
   /** For each look, the number of missing writes, if a checker counts them. */
   readonly #missing: number[] = [];
   #progressNs: number;
   #changes = -1;
 
-  constructor(run: RunContext, withinMs: number) {
+  constructor(run: RunContext, withinMs: number, idleMs = idleMsOf(run)) {
     this.#run = run;
-    this.#withinMs = withinMs;
+    this.#withinMs = Math.max(withinMs, idleMs);
+    this.#upperMs = Math.max(MIN_UPPER_MS, UPPER_FACTOR * withinMs, 2 * idleMs);
     this.#startNs = run.world.nowNs();
     this.#progressNs = this.#startNs;
   }
@@ -61,7 +65,7 @@ export class Patience {
     const stillMs = (world.nowNs() - this.#progressNs) / 1e6;
     if (stillMs >= patienceMsOf(this.#withinMs, violations ?? [])) return true;
     const waitedMs = Math.round(this.waitedMs);
-    if (waitedMs < Math.max(MIN_UPPER_MS, UPPER_FACTOR * this.#withinMs)) return false;
+    if (waitedMs < this.#upperMs) return false;
     const gained = lost === undefined ? this.#changes : (missing[0] as number) - lost;
     const value: Unsettled = { waitedMs, gained, ...(lost !== undefined && { missing: lost }) };
     recorder.add({ process: 'nemesis', type: 'info', f: 'unsettled', value });
@@ -78,7 +82,7 @@ export function* awaitCatchUp(run: RunContext, nodes: readonly number[], hasWait
   const isUntilAccepted = run.workload.final?.kind === 'until-accepted';
   if (reads.length === 0 || limitMs === 0) return;
   const withinMs = hasWaited ? Math.min(limitMs, CERTAIN_MS) : limitMs;
-  const patience = new Patience(run, withinMs);
+  const patience = new Patience(run, withinMs, hasWaited ? 0 : idleMsOf(run));
   let lastContent: string | undefined;
   let violations: readonly CheckResult[] | undefined;
 
@@ -97,8 +101,12 @@ export function* awaitCatchUp(run: RunContext, nodes: readonly number[], hasWait
     if (isAnswered && isDue) violations ??= violationsWith(run, trial.entries);
     return patience.isOver(violations, isChanged);
   };
-  while (!isOver(yield* readEverywhere(run, nodes, reads)))
+  let trial = yield* readEverywhere(run, nodes, reads);
+  yield* requireRepeatable(run, nodes, trial);
+  while (!isOver(trial)) {
     yield* sleep(run.world, pauseAfterMs(patience.waitedMs));
+    trial = yield* readEverywhere(run, nodes, reads);
+  }
 }
 
 /**

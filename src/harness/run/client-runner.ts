@@ -20,6 +20,7 @@ import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { NoteAssertion } from './assertion-notes.ts';
 import type { Pace } from './pace.ts';
 import type { Progress as NodeProgress } from './progress.ts';
+import type { ServerErrors } from './server-errors.ts';
 
 export interface RunContext {
   readonly plan: Plan;
@@ -34,6 +35,8 @@ export interface RunContext {
   /** Gets each assertion that an operation throws, with the node of its client. */
   readonly assertionFailed?: NoteAssertion | undefined;
   readonly progress?: NodeProgress | undefined;
+  readonly idOffset?: number;
+  readonly serverErrors?: ServerErrors | undefined;
   /** Adds a fault of the harness or of the workload. */
   readonly problem: (text: string) => void;
 }
@@ -60,6 +63,9 @@ export const CLOSE_TIMEOUT_MS = 3000;
 
 /** Within the limit of progress, a silent node is asked by so many clients in turn. */
 const CLIENTS_PER_LIMIT = 3;
+
+/** A client that visits a refusing node sends so many operations to that node, and then as many to its own. */
+const VISIT_OPERATIONS = 3;
 
 /** Of one operation. */
 interface Progress {
@@ -88,6 +94,9 @@ export class ClientRunner {
   #pending: { readonly sinceNs: number; readonly givenUp: Signal } | undefined;
   /** Operations with `at` come so much later, so that the client does not hurry after it was slowed down. */
   #delayMs = 0;
+  /** The node that this client visits instead of its own. See refusing-nodes.ts. */
+  #visited: number | undefined;
+  #turns = 0;
   readonly #memory = new Map<string, unknown>();
   readonly #lasting = new Map<string, unknown>();
 
@@ -112,7 +121,7 @@ export class ClientRunner {
     const label = `client/${id}/${this.#generation++}`;
     return world.connect({
       id,
-      servers,
+      servers: this.#visited === undefined ? servers : [this.#visited],
       sessionTimeoutMs,
       label,
       observed: journal?.observer(label),
@@ -133,12 +142,21 @@ export class ClientRunner {
     for (let op = this.#peek(); op !== undefined && !isOver(); op = this.#peek()) {
       yield* sleep(world, this.#pauseBeforeMs(op));
       if (isOver()) return;
+      this.#chooseNode();
       const depth = this.#options.pace?.isBurst() === true ? (workload.limits?.pipeline ?? 1) : 1;
       const batch = this.#take(depth);
       // The pauses of the other operations are saved up, so that the plan lasts.
       for (const other of batch.slice(1)) this.#owedMs += other.after ?? 0;
       yield* batch.length === 1 ? this.runOne(op) : all(batch.map((one) => this.runOne(one)));
     }
+  }
+
+  #chooseNode(): void {
+    const isTurnOfVisit = this.#turns++ % (2 * VISIT_OPERATIONS) < VISIT_OPERATIONS;
+    const node = isTurnOfVisit ? this.#run.progress?.nodeToVisit : undefined;
+    if (node === this.#visited) return;
+    this.#visited = node;
+    this.#reopen();
   }
 
   #peek(): PlanOperation | undefined {
@@ -228,6 +246,7 @@ export class ClientRunner {
           ...assertion,
           entry: progress.invoke.index,
         }),
+      serverError: (error) => this.#run.serverErrors?.add(progress.invoke, error),
       prng: streamsOf(world)?.stream(label) ?? prngStream(plan.seed, label),
     });
   }

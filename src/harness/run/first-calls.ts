@@ -30,7 +30,7 @@ export function* checkFirstCalls(run: Run): Task {
   yield* sleep(world, FIRST_FAULT_MS);
   const operations = awaitOperations(run, rule);
   const mistake =
-    (yield* nemesis.clock.stopDuring('the first success of each operation', operations)) ??
+    (yield* nemesis.clock.stopDuring('the first operations without faults', operations)) ??
     (yield* tryChecks(run, rule));
   if (mistake === undefined) return;
   run.note('mistake', mistake);
@@ -51,7 +51,7 @@ function* awaitOperations(run: Run, rule: FirstCalls): Task<string | undefined> 
     const open = [...plannedKinds(plan)]
       .map((f) => recorder.entries.filter((one) => one.f === f && one.process !== 'nemesis'))
       .filter((own) => !own.some(hasWorked) && (own.length > 0 || waitedMs < RARE_MS));
-    if (open.length === 0) return undefined;
+    if (open.length === 0 && waitedMs >= rule.calmMs) return undefined;
     if (waitedMs >= rule.withinMs) {
       // An operation may work only on a leader that no client has reached yet.
       if (reportsRoles(workload.system)) return undefined;

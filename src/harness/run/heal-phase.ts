@@ -54,7 +54,8 @@ export function* recover(run: Run): Task {
   const maxMs = Math.max(MAX_RECOVERY_MS, RECOVERY_TIMEOUTS * plan.knobs.sessionTimeoutMs);
   const elapsedMs = (): number => (world.nowNs() - startNs) / 1e6;
   const mayWait = (): boolean => progress?.isBroken === false && elapsedMs() < progress.waitMs;
-  const isPending = (): boolean => mayWait() && progress?.isPending(startNs) === true;
+  const isPending = (): boolean =>
+    mayWait() && (progress?.isPending(startNs) === true || run.serverErrors.isPending(startNs));
   const isOver = (): boolean => {
     if (elapsedMs() < MIN_RECOVERY_MS || isPending()) return false;
     if (progress?.isBroken === true) return true;

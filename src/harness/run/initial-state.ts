@@ -66,6 +66,8 @@ function distinctReads({ plan, workload }: RunContext): PlanOperation[] {
 const sizeOf = (value: unknown): number =>
   Array.isArray(value) ? value.length : Number((value ?? '') !== '');
 
+export const isEmptyResult = (value: unknown): boolean => sizeOf(value) === 0;
+
 /** Records and returns the fullest answer, because a replica may lag. Returns undefined if no node has data. */
 function record(
   { recorder }: RunContext,
@@ -74,7 +76,7 @@ function record(
 ): unknown {
   const answers = endings.filter(({ type }) => type === 'ok').map(({ value }) => value);
   const [value] = answers.sort((a, b) => sizeOf(b) - sizeOf(a));
-  if (sizeOf(value) === 0) return undefined;
+  if (isEmptyResult(value)) return undefined;
   const process = recorder.newProcess();
   const read = { process, f, client: TRIAL_CLIENT_ID, op: id, ...(key !== undefined && { key }) };
   recorder.add({ ...read, type: 'invoke' });

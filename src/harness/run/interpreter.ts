@@ -16,7 +16,9 @@ import {
   runDrill,
 } from './final-phase.ts';
 import { followSteps } from './follow-steps.ts';
+import { chooseIdOffset } from './fresh-ids.ts';
 import { healEverything, recover } from './heal-phase.ts';
+import { checkAfterIdleTime } from './idle-time.ts';
 import { readInitialState } from './initial-state.ts';
 import { Invariants } from './invariants.ts';
 import { applyLoad } from './load-phase.ts';
@@ -35,6 +37,7 @@ function* runPhases(run: Run): Task {
   yield* readInitialState(run, run.clientNodes);
   const invariants = new Invariants(run);
   yield* invariants.start();
+  run.idOffset = chooseIdOffset(run, yield* invariants.existingData());
 
   yield* applyLoad(run);
 
@@ -49,6 +52,7 @@ function* runPhases(run: Run): Task {
   }
   yield* readFinalState(run);
   yield* run.waitFor('the invariants to hold', invariants.settle());
+  yield* run.waitFor('late background work', checkAfterIdleTime(run, invariants));
   yield* runDrill(run);
 }
 

@@ -1,131 +1,48 @@
 /** Runs the queries of a workload's invariants: once before the first operation, regularly under load, and until the system has settled. */
 
 import { counted } from '../../base/counted.ts';
-import { all, sleep, type Task, until } from '../../base/task.ts';
+import { all, race, Signal, sleep, type Task, until } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { duplicatesIn, violationsIn } from '../../checker/findings.ts';
-import { pairLeniently } from '../../checker/pairing.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Appearance, Invariant, Observation, QueryResult } from '../interfaces/invariant.ts';
-import type { QueryAnswer, RunningService } from '../interfaces/used-services.ts';
+import { GREATEST_KEY, type Invariant, type Observation } from '../interfaces/invariant.ts';
+import type { QueryAnswer } from '../interfaces/used-services.ts';
 import { headlineOf } from '../judge/finding-text.ts';
-import { checkInvariant, columnTextOf, describeRows } from '../judge/invariants.ts';
-import { mayStoreData } from '../support/service-files.ts';
+import { describeRows } from '../judge/invariants.ts';
+import { watchWrites } from '../nemesis/write-watches.ts';
 import { Patience } from './catch-up.ts';
+import type { ExistingData } from './fresh-ids.ts';
+import { EVERY_MS, InvariantWatch, type Query } from './invariant-watch.ts';
 import type { Run } from './run.ts';
 import { cannotBegin } from './start-phase.ts';
 import { CERTAIN_MS, pauseAfterMs } from './trial-reads.ts';
 
-const EVERY_MS = 500;
-const FIRST_LOOK_MS = 5000;
-const SAMPLE_ROWS = 10;
-/** The time of their first appearance is kept for so many rows of a query. */
-const FOLLOWED_ROWS = 1000;
-
-type Query = NonNullable<RunningService['query']>;
-
-/** The query of one invariant, and what it has returned so far. */
-class Watch {
-  readonly invariant: Invariant;
-  /** The error of the last query, if it failed. */
-  error: string | undefined;
-  /** The run has recorded a violation, which no later result can undo. */
-  isBroken = false;
-  readonly #run: Run;
-  readonly #query: Query;
-  #looks = 0;
-  /** The first columns of the rows from before the first operation. */
-  #initial: ReadonlySet<string> | undefined;
-  /** By the first column of each present row. */
-  #appeared = new Map<string, Appearance>();
-  #lastSinceIndex = 0;
-
-  constructor(run: Run, invariant: Invariant, query: Query) {
-    this.invariant = invariant;
-    this.#run = run;
-    this.#query = query;
-  }
-
-  /** Returns undefined if the query fails, as it does while a fault affects the database. */
-  *look(): Task<Observation | undefined> {
-    const { name, kind, sql } = this.invariant;
-    const sinceIndex = this.#run.recorder.entries.length;
-    const answer = yield* until<QueryAnswer>((done) => this.#query(sql, done));
-    this.error = 'error' in answer ? messageOf(answer.error) : undefined;
-    if ('error' in answer) return undefined;
-    const { columns, rows } = answer.value;
-    const sample = { columns, rows: rows.slice(0, SAMPLE_ROWS) };
-    return {
-      invariant: name,
-      sinceIndex,
-      count: rows.length,
-      looks: ++this.#looks,
-      ...(mayStoreData() && { sample }),
-      ...(kind === 'exactly-once'
-        ? this.#match(answer.value)
-        : this.#follow(answer.value, sinceIndex)),
-    };
-  }
-
-  /** An application may listen before it has created its tables. */
-  *firstLook(): Task<Observation | undefined> {
-    for (let waitedMs = 0; ; waitedMs += EVERY_MS) {
-      const observation = yield* this.look();
-      if (observation !== undefined || waitedMs >= FIRST_LOOK_MS) return observation;
-      yield* sleep(this.#run.world, EVERY_MS);
-    }
-  }
-
-  check(observation: Observation): CheckResult {
-    const { recorder, world } = this.#run;
-    const { operations } = pairLeniently(recorder.entries);
-    // All values of one kind of operation may only be late, so the run waits for them before it calls that a mistake.
-    const invariant = { ...this.invariant, namesOperations: true };
-    return checkInvariant(invariant, operations, { value: observation, time: world.nowNs() });
-  }
-
-  /** Only values that operations have sent are recorded, because the other rows may come from a dump. */
-  #match({ rows }: QueryResult): Pick<Observation, 'values' | 'initial' | 'foreign'> {
-    const returned = rows.map(([first = '']) => first);
-    this.#initial ??= new Set(returned);
-    const initial = this.#initial;
-    const sent = new Set<string | undefined>();
-    for (const { type, f, value } of this.#run.recorder.entries)
-      if (type === 'invoke' && this.invariant.concerns(f)) sent.add(columnTextOf(value));
-    return {
-      values: returned.filter((value) => sent.has(value) && !initial.has(value)),
-      initial: [...initial].filter((value) => sent.has(value)),
-      foreign: returned.filter((value) => !sent.has(value) && !initial.has(value)).length,
-    };
-  }
-
-  #follow({ rows }: QueryResult, sinceIndex: number): Pick<Observation, 'appeared'> {
-    const { recorder, world } = this.#run;
-    const sinceLastLook = {
-      from: this.#lastSinceIndex,
-      to: recorder.entries.length,
-      timeNs: world.nowNs(),
-    };
-    const before = this.#appeared;
-    const keys = rows.slice(0, FOLLOWED_ROWS).map(([first = '']) => first);
-    this.#appeared = new Map(keys.map((key) => [key, before.get(key) ?? sinceLastLook]));
-    this.#lastSinceIndex = sinceIndex;
-    const [appeared] = this.#appeared.values();
-    return appeared === undefined ? {} : { appeared };
-  }
-}
+/** A query that must always be empty waits so long for a write, because the data is most likely wrong just after one. */
+const WRITE_WITHIN_MS = 100;
+/** It follows the first, the second or the third write in turn, so that it also sees the later steps of a request. */
+const WRITES_IN_TURN = 3;
 
 export class Invariants {
   readonly #run: Run;
-  readonly #watches: readonly Watch[];
-  #isSettling = false;
+  readonly #watches: readonly InvariantWatch[];
+  /** The result at which each invariant has settled. */
+  readonly #settled = new Map<InvariantWatch, Observation>();
+  /** The end of the operations. */
+  #quietNs: number | undefined;
+  #isUnmet = false;
+  /** It fires at the next write of a node to a database. */
+  #written = new Signal();
 
   /** Call it when the services run. */
   constructor(run: Run) {
     this.#run = run;
     this.#watches = run.workload.checkers.flatMap(({ invariant }) =>
-      invariant === undefined ? [] : [new Watch(run, invariant, queryFor(run, invariant))],
+      invariant === undefined ? [] : [new InvariantWatch(run, invariant, queryFor(run, invariant))],
     );
+  }
+
+  get isViolated(): boolean {
+    return this.#isUnmet || this.#watches.some(({ isBroken }) => isBroken);
   }
 
   /**
@@ -151,20 +68,51 @@ export class Invariants {
         `${subject} returns ${counted(count, 'row')} before the first operation${example}`,
       );
     }
+    this.#followWrites();
     for (const watch of this.#watches) if (!watch.isBroken) this.#run.spawn(this.#watch(watch));
   }
 
-  /** Call it after the last operation. It waits while the results get better, and records the last ones. */
+  #followWrites(): void {
+    if (this.#watches.every(({ invariant }) => invariant.kind !== 'always-empty')) return;
+    const { world, nodes } = this.#run;
+    const notice = (): boolean => {
+      const written = this.#written;
+      this.#written = new Signal();
+      // The query must not run inside the delivery of the reply.
+      world.schedule(0, () => written.fire());
+      return false;
+    };
+    for (const name of world.services?.queries().keys() ?? [])
+      for (const node of nodes) watchWrites(world, name, node, notice);
+  }
+
+  /** Call it after `start`. */
+  *existingData(): Task<ExistingData> {
+    let greatestKey = 0;
+    for (const query of new Set(this.#watches.map((watch) => watch.query))) {
+      const answer = yield* until<QueryAnswer>((done) => query(GREATEST_KEY, done));
+      if ('error' in answer)
+        throw cannotBegin(
+          this.#run,
+          `the existing keys cannot be read: ${messageOf(answer.error)}`,
+        );
+      greatestKey = Math.max(greatestKey, Number(answer.value.rows[0]?.[0]));
+    }
+    const values = new Set(this.#watches.flatMap((watch) => [...watch.initialValues]));
+    return { values, greatestKey };
+  }
+
+  /** Call it after the last operation, and again after idle time. It waits while the results get better, and records the last ones. */
   *settle(): Task {
-    this.#isSettling = true;
+    const run = this.#run;
+    this.#quietNs ??= run.world.nowNs();
     const watches = this.#watches.filter(({ isBroken }) => !isBroken);
     if (watches.length === 0) return;
-    const run = this.#run;
     const patience = new Patience(run, Math.max(...watches.map((one) => one.invariant.withinMs)));
     let leastRows = Infinity;
     for (;;) {
       // One invariant may wait for the work that breaks another, so each round runs all queries.
-      const observations = yield* all(watches.map((watch) => watch.look()));
+      const observations = yield* all(watches.map((watch) => this.#lookUnlessExpired(watch)));
       const violations: CheckResult[] = [];
       let rows = 0;
       for (const [index, watch] of watches.entries()) {
@@ -180,42 +128,77 @@ export class Invariants {
       const isBetter = isComplete && rows < leastRows;
       if (isBetter) leastRows = rows;
       if (patience.isOver(isComplete ? violations : undefined, isBetter)) {
-        this.#recordLast(watches, observations);
+        for (const [index, watch] of watches.entries())
+          this.#recordLast(watch, observations[index]);
         return;
       }
       yield* sleep(run.world, pauseAfterMs(patience.waitedMs));
     }
   }
 
-  #recordLast(watches: readonly Watch[], observations: readonly (Observation | undefined)[]): void {
-    for (const [index, { invariant, isBroken, error }] of watches.entries()) {
-      const observation = observations[index];
-      if (isBroken) continue;
-      if (observation !== undefined) this.#run.note('invariant', observation);
-      else this.#run.problem(`the query of the invariant "${invariant.name}" fails: ${error}`);
-    }
+  /** If all values were there and now none is, they have expired, as in a table that keeps only recent rows. The earlier result then stands. */
+  *#lookUnlessExpired(watch: InvariantWatch): Task<Observation | undefined> {
+    const observation = yield* watch.look();
+    const settled = this.#settled.get(watch);
+    return observation?.values?.length === 0 && settled !== undefined ? settled : observation;
   }
 
-  /** A duplicate has to outlast one pause, because a system may show a row twice while it moves it. */
-  *#watch(watch: Watch): Task {
+  #recordLast(watch: InvariantWatch, seen: Observation | undefined): void {
+    const run = this.#run;
+    if (watch.isBroken) return;
+    if (seen === undefined) {
+      run.problem(`the query of the invariant "${watch.invariant.name}" fails: ${watch.error}`);
+      return;
+    }
+    const observation = this.#withOwnRows(watch, seen);
+    this.#settled.set(watch, observation);
+    this.#isUnmet ||= watch.check(observation).verdict !== 'pass';
+    run.note('invariant', observation);
+  }
+
+  /** Rows that still come in the second half of the time without requests are the application's own, such as those of a timer. */
+  #withOwnRows({ ownRowNs }: InvariantWatch, observation: Observation): Observation {
+    const { unsent } = observation;
+    const nowNs = this.#run.world.nowNs();
+    if (unsent === undefined || 2 * ownRowNs <= (this.#quietNs ?? nowNs) + nowNs)
+      return observation;
+    return { ...observation, unsent: { ...unsent, isOwn: true } };
+  }
+
+  /** Call it regularly between the two calls of `settle`. */
+  *lookWhileIdle(): Task {
+    for (const watch of this.#watches) if (!watch.isBroken) yield* this.#lookForLasting(watch);
+  }
+
+  *#watch(watch: InvariantWatch): Task {
+    const { world } = this.#run;
     const { kind } = watch.invariant;
-    let hadDuplicate = false;
-    for (;;) {
-      yield* sleep(this.#run.world, kind === 'exactly-once' ? CERTAIN_MS / 2 : EVERY_MS);
-      if (this.#isSettling) return;
-      const observation = yield* watch.look();
-      if (observation === undefined || kind === 'eventually-empty') continue;
-      const { count, values = [] } = observation;
-      const hasDuplicate = new Set(values).size < values.length;
-      if (kind === 'always-empty' ? count > 0 : hasDuplicate && hadDuplicate) {
-        this.#recordViolation(watch, { ...observation, isEarly: true });
-        return;
-      }
-      hadDuplicate = hasDuplicate;
+    for (let turn = 0; !watch.isBroken; turn++) {
+      yield* sleep(world, kind === 'exactly-once' ? CERTAIN_MS / 2 : EVERY_MS);
+      if (kind === 'always-empty')
+        yield* race(this.#awaitWrites(1 + (turn % WRITES_IN_TURN)), sleep(world, WRITE_WITHIN_MS));
+      if (this.#quietNs !== undefined) return;
+      yield* this.#lookForLasting(watch);
     }
   }
 
-  #recordViolation(watch: Watch, observation: Observation): void {
+  *#awaitWrites(count: number): Task {
+    for (let seen = 0; seen < count; seen++) yield* this.#written.wait();
+  }
+
+  /** Records a violation that no later work can undo. A duplicate has to outlast one pause, because a system may show a row twice while it moves it. */
+  *#lookForLasting(watch: InvariantWatch): Task {
+    const { kind } = watch.invariant;
+    const observation = yield* watch.look();
+    if (observation === undefined || kind === 'eventually-empty') return;
+    const { count, values = [] } = observation;
+    const hasDuplicate = new Set(values).size < values.length;
+    if (kind === 'always-empty' ? count > 0 : hasDuplicate && watch.hadDuplicate)
+      this.#recordViolation(watch, { ...observation, isEarly: true });
+    watch.hadDuplicate = hasDuplicate;
+  }
+
+  #recordViolation(watch: InvariantWatch, observation: Observation): void {
     const run = this.#run;
     const result = watch.check(observation);
     const [finding] = [...duplicatesIn([result]), ...violationsIn([result])];

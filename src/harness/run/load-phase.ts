@@ -50,7 +50,7 @@ export function* applyLoad(run: Run): Task {
       servers: node === undefined ? run.clientNodes : [node],
       startNs,
       firstProcess: index,
-      operations: operationsOf(plan, client, run.workload),
+      operations: operationsOf(plan, client, run.workload, run.idOffset),
       pace: paceOf(world, nemesis, () => run.isHealing, progress !== undefined),
     });
     run.runners.push(runner);

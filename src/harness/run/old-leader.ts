@@ -38,7 +38,7 @@ export function* visitOldLeaders(
   // A read can be repeated. Any other operation may have a value that must stay unique.
   const reads: PlanOperation[] = [];
   for (const client of plan.clients) {
-    for (const op of operationsOf(plan, client, run.workload))
+    for (const op of operationsOf(plan, client, run.workload, run.idOffset))
       if (isReading(run.workload, op.f)) reads.push(op);
   }
   const firstId = 1 + Math.max(...plan.clients.map(({ id }) => id));

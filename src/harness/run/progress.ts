@@ -12,6 +12,7 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import type { Stuck } from '../facts/facts.ts';
 import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
 import type { HistoryRecorder } from '../history/history.ts';
+import { speaksHttp } from '../interfaces/client-driver.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { primitives } from '../interfaces/primitives.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -20,10 +21,11 @@ import { faultKindsOf, primitivesOf } from '../nemesis/faults.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { ProgressWatch } from '../nemesis/reactions.ts';
 import type { Plan } from '../plan/plan.ts';
+import { stuckRefusals } from './refusing-nodes.ts';
 
 const POLL_MS = 250;
 /** If the harness stands still for so long, the nodes may do so too. That excuses them like a fault. */
-const STALL_MS = 1000;
+export const STALL_MS = 1000;
 /** A node that has had no call for so much longer than a timeout has no clients left. */
 const IDLE_MS = 5000;
 /** Among many keys, a few calls of one may fail by chance. */
@@ -34,7 +36,7 @@ interface Site {
   readonly world: World;
   readonly recorder: HistoryRecorder;
   readonly workload: Workload;
-  nemesis(): Pick<Nemesis, 'records' | 'isDisturbing' | 'soleIsolation' | 'supervisor'>;
+  nemesis(): Pick<Nemesis, 'clock' | 'records' | 'isDisturbing' | 'soleIsolation' | 'supervisor'>;
 }
 
 interface Failover extends NonNullable<Stuck['failover']> {
@@ -50,6 +52,8 @@ function mayDropCalls(kind: FaultKind): boolean {
 
 export class Progress implements ProgressWatch {
   isBroken = false;
+  /** The node that the clients of the other nodes should try too. See refusing-nodes.ts. */
+  nodeToVisit: number | undefined;
   readonly waitMs: number;
   readonly #site: Site;
   readonly #limitMs: number;
@@ -93,6 +97,8 @@ export class Progress implements ProgressWatch {
       const isRestarting = world.services?.ends().some(({ state }) => state === 'restarting');
       if (isStalled || isRestarting || nemesis().isDisturbing) this.#disturbedNs = world.nowNs();
       if (isStalled || isRestarting) this.#failover = undefined;
+      const isWaiting = nemesis().clock.waitingFor !== undefined && !nemesis().isDisturbing;
+      this.nodeToVisit = isWaiting ? this.#refusing[0]?.node : undefined;
       this.#look();
     }
   }
@@ -116,9 +122,25 @@ export class Progress implements ProgressWatch {
 
   isPending(sinceNs: number): boolean {
     if (this.isBroken) return false;
+    if (this.#refusing.some(({ succeededNs }) => succeededNs < sinceNs)) return true;
     return (
       this.#behind(sinceNs).length > 0 || this.#openCalls().some(([{ time }]) => time < sinceNs)
     );
+  }
+
+  hasAnswered(node: number, sinceNs: number): boolean {
+    return (this.#answers.ofNode(node)?.answeredNs ?? 0) > sinceNs;
+  }
+
+  /** The operations that a node has served before, and now refuses although other nodes serve them. Only an HTTP client can change its node. */
+  get #refusing(): readonly Track[] {
+    const { workload, world, plan } = this.#site;
+    if (!speaksHttp(workload.system)) return [];
+    const answers = this.#answers;
+    const recentNs = world.nowNs() - (plan.knobs.operationTimeoutMs + IDLE_MS) * 1e6;
+    const isStillServed = (f: string | undefined): boolean =>
+      answers.tracks.some((other) => other.f === f && other.succeededNs > recentNs);
+    return answers.refusing.filter(({ f, hasServed }) => hasServed && isStillServed(f));
   }
 
   get isPendingAfterFailover(): boolean {
@@ -215,6 +237,11 @@ export class Progress implements ProgressWatch {
         this.#note({ what: key === undefined ? 'operation' : 'key', ...calls });
     }
     if (this.isBroken || failover !== undefined) return;
+    for (const track of this.#refusing) {
+      const stuck = stuckRefusals(track, this.#site.recorder.entries, calmNs, limitNs);
+      if (stuck !== undefined) this.#note(stuck);
+    }
+    if (this.isBroken) return;
     const open = this.#openCalls().filter(([{ time }, completion]) => completion && time <= dueNs);
     const [invoke, completion] = open[0] ?? [];
     const node = completion?.node ?? 0;

@@ -24,7 +24,8 @@ import { HarnessError } from '../support/harness-error.ts';
 import { collectOutput } from '../world/shared/listeners.ts';
 import { assertionNotes, type NoteAssertion } from './assertion-notes.ts';
 import type { ClientRunner } from './client-runner.ts';
-import { Progress } from './progress.ts';
+import { Progress, STALL_MS } from './progress.ts';
+import { ServerErrors } from './server-errors.ts';
 
 /** Timers are that late also on an idle machine. */
 const MIN_STALL_MS = 5;
@@ -51,6 +52,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   readonly recorder: HistoryRecorder;
   readonly journal: SessionJournal | undefined;
   readonly progress: Progress | undefined;
+  readonly serverErrors: ServerErrors;
   readonly nemesis: Nemesis;
   readonly events = new Map<number, TimedEvent[]>();
   readonly unavailable: Unavailability[] = [];
@@ -71,6 +73,8 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   /** The start and the end of the workload phase. While that phase lasts, the end is the planned one. */
   workloadNs: readonly [number, number] = [0, 0];
   isHealing = false;
+  /** The generated operations add it to their ids, so that their values differ from the existing data. */
+  idOffset = 0;
   /** A check between two phases has already waited in vain for a write. */
   hasWaitedForWrite = false;
   readonly #problems: string[] = [];
@@ -108,6 +112,10 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
     this.recorder = recorder;
     this.journal = observerOf(system, 'sessions')?.journal(() => world.nowNs());
     this.progress = progress;
+    this.serverErrors = new ServerErrors({
+      ...watched,
+      disturbedUntilNs: () => this.#disturbedUntilNs(),
+    });
     this.nemesis = new Nemesis({
       plan,
       world,
@@ -147,10 +155,25 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
     return read && ((event) => read(event, () => machines.durableFiles(event.node)));
   }
 
+  /** A crash, the restart of a service, and a host that stands still disturb the nodes as a fault does. */
+  #disturbedUntilNs(): number | undefined {
+    const { world, nemesis } = this;
+    if (nemesis.isDisturbing) return Infinity;
+    if (world.services?.ends().some(({ state }) => state.startsWith('restart'))) return Infinity;
+    this.takeLag();
+    const ends = [
+      ...nemesis.records.map(({ requested, healVerified }) => healVerified ?? requested),
+      ...nemesis.supervisor.exits.map(({ time }) => time),
+      ...this.#stalls.filter(({ lagMs }) => lagMs >= STALL_MS).map(({ until }) => until),
+    ];
+    return ends.length === 0 ? undefined : Math.max(...ends);
+  }
+
   readonly begins = (id: string): void => this.nemesis.operationBegins(id);
 
   readonly succeeded = (entry: HistoryEntry): void => {
     this.succeededKinds.add(entry.f);
+    this.serverErrors.succeeded(entry);
     this.nemesis.operationSucceeded(entry);
   };
 

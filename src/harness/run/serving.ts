@@ -78,7 +78,11 @@ function describeOutage(
   const causes = observerOf(system, 'events')?.explainOutage(run.events, down) ?? advice;
   const restarts = run.failedRestarts.map((text) => `; ${text}`);
   const outage = `${who} did not serve within ${plan.final.timeoutMs} ms after ${when}`;
-  return [outage, `: ${seen}`, ...restarts, causes];
+  const ifSlow =
+    isOfTestFile && down.length > 0
+      ? '. If they only need longer, raise `progressMs` of the workload'
+      : '';
+  return [outage, `: ${seen}`, ...restarts, causes, ifSlow];
 }
 
 function describeExit({ node, reason, ending = reason, output = [] }: ServerExit): string {

@@ -34,6 +34,11 @@ export interface Trial {
   readonly entries: readonly HistoryEntry[];
 }
 
+/** How long the run waits for background work after its last operation. Only a simulation can afford that time. */
+export function idleMsOf({ plan, world }: RunContext): number {
+  return world.name === 'simulation' ? (plan.final.idleMs ?? 0) : 0;
+}
+
 /** The reads that may be tried, and the time without progress after which the wait for good results ends. */
 export function trialReadsOf({ plan, workload: { final } }: RunContext): {
   readonly reads: readonly PlanOperation[];
@@ -66,6 +71,7 @@ export function* readEverywhere(
   const unrecorded: RunContext = {
     ...run,
     progress: undefined,
+    serverErrors: undefined,
     // An assertion in a read that only runs at the end may be about data that is still on its way.
     assertionFailed: (node, { entry = -1, ...assertion }) => {
       const f = recorder.entries[entry]?.f;

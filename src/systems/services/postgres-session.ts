@@ -3,7 +3,7 @@
  * It shares its parser with the fault proxy, so `pg-protocol` would add a second one.
  */
 import { connect, type Socket } from 'node:net';
-import type { QueryResult, Row } from '../../harness/interfaces/invariant.ts';
+import { QueryError, type QueryResult, type Row } from '../../harness/interfaces/invariant.ts';
 import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
 import type { Login } from './description.ts';
 import { passwordAnswers } from './postgres-password.ts';
@@ -18,6 +18,14 @@ const OWN_SETTINGS = { application_name: OWN_NAME, synchronous_commit: 'off' };
 
 /** The end of a query that lists the sessions of all clients but the harness. */
 export const OTHERS = `pg_stat_activity WHERE backend_type = 'client backend' AND application_name <> '${OWN_NAME}'`;
+/** The classes of SQLSTATE that a fault can cause: of connections, rollbacks, resources, locks, operators and the system. */
+const FAULT_CLASSES = ['08', '40', '53', '55', '57', '58'];
+
+/** `readBody` keeps only the head of a long message, but a row of a query needs all its columns. */
+function* readWhole(): ReturnType<typeof readBody> {
+  const sizeBytes = Buffer.from(yield { take: 4 }).readUInt32BE() - 4;
+  return Buffer.from(yield { take: sizeBytes });
+}
 
 export const textOf = (error: Buffer): string =>
   `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
@@ -62,7 +70,7 @@ export class Session {
   *#replies(): Parser {
     for (;;) {
       const type = String.fromCharCode(...(yield { take: 1 }));
-      const body = yield* readBody();
+      const body = yield* type === 'D' && this.#results !== undefined ? readWhole() : readBody();
       if (type === 'R') this.#authenticate(body);
       if (type === 'E') this.#error ??= body;
       if (type === 'D') this.value = body.toString('utf8', VALUE_OFFSET);
@@ -109,7 +117,10 @@ export class Session {
     this.#results = results;
     const error = await this.query(sql);
     this.#results = undefined;
-    if (error !== undefined) throw new Error(textOf(error));
+    if (error !== undefined) {
+      const isOfFault = FAULT_CLASSES.includes(errorField(error, 'C')?.slice(0, 2) ?? '');
+      throw isOfFault ? new Error(textOf(error)) : new QueryError(textOf(error));
+    }
     const [result, other] = results;
     if (result === undefined || other !== undefined) throw new Error('it must be one SELECT');
     return result;

@@ -31,7 +31,8 @@ async function planRow(row) {
   const usual = parseRunOptions({}, faultKindsOf(workload.system), true).nemesis.filter(isOfSystem);
   const plan = generatePlan({
     ...{ workload, file, seed: '1', world: 'simulation', nodes, concurrency, timeLimitMs },
-    ...{ nemesis: hasNoFaults ? [] : usual, hasPhases: !hasNoFaults },
+    nemesis: row.nemesis ?? (hasNoFaults ? [] : usual),
+    hasPhases: !hasNoFaults && row.nemesis === undefined,
   });
   const settings = { now: Date.now, commit: null };
   return { plan, run: (one) => runSimulated(one, workload, settings) };

@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { prngStream } from '../../../../src/base/prng.ts';
 import { defineSystem } from '../../../../src/harness/define/define-system.ts';
-import { HttpSession, NodeHttpClient } from '../../../../src/harness/define/http-client.ts';
+import { NodeHttpClient } from '../../../../src/harness/define/http-client.ts';
 import { withoutRequests } from '../../../../src/harness/define/http-requests.ts';
+import { HttpSession } from '../../../../src/harness/define/http-session.ts';
 
 const { errorOf } = defineSystem({ command: 'app' }).client;
 
@@ -14,19 +16,21 @@ async function serve(...replies) {
   const seen = [];
   async function respond(request, response) {
     const { method, headers } = request;
-    const { status = 200, body, ...own } = replies[seen.length] ?? replies.at(-1);
-    seen.push({ method, headers });
-    seen.at(-1).body = await text(request);
+    const { status = 200, body, bytes, ...own } = replies[seen.length] ?? replies.at(-1);
+    const entry = { method, url: request.url, headers };
+    seen.push(entry);
+    entry.body = await text(request);
     if (status === 'reset') return void request.socket.destroy();
+    if (status === 'never') return;
     response.writeHead(status, { 'content-type': 'application/json', ...own });
-    response.end(JSON.stringify(body));
+    response.end(bytes ?? JSON.stringify(body));
   }
   const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const close = () => server.close().closeAllConnections();
   onTestFinished(close);
   const url = `http://127.0.0.1:${server.address().port}`;
-  return { client: new NodeHttpClient(url, [url]), seen, close };
+  return { client: new NodeHttpClient(url, new Map([[url, 1]])), seen, close };
 }
 
 function outcomeOf(promise) {
@@ -111,51 +115,140 @@ describe('an idempotent request', () => {
   });
 });
 
-test.each([
-  'b=',
-  'b=deleted; Max-Age=0',
-  'b=deleted; Path=/; expires=Thu, 01 Jan 1970 00:00:00 GMT',
-])('a session keeps cookies, and removes one after %s', async (removal) => {
-  const { client, seen } = await serve(
-    { 'set-cookie': ['a=1; Secure; Max-Age=60; Expires=Thu, 01 Jan 1970 00:00:00 GMT', 'b=2'] },
-    { 'set-cookie': removal },
-    {},
-  );
-  for (let count = 0; count < 3; count++) await client.request({ path: '/' });
-  expect(seen.map(({ headers }) => headers.cookie)).toEqual([undefined, 'a=1; b=2', 'a=1']);
+describe('a request', () => {
+  test('has the Host header of the test, and sends a 64-bit id back unchanged', async () => {
+    const { client, seen } = await serve({ bytes: '{"id":9007199254740993}' });
+    const { body } = await client.request({ path: '/' });
+    await client.request({ path: '/', body, headers: { Host: 'shop.test' } });
+    expect(seen[1]).toMatchObject({
+      headers: { host: 'shop.test' },
+      body: '{"id":9007199254740993}',
+    });
+  });
+
+  test('sends a form, and reads a compressed response', async () => {
+    const { client, seen } = await serve({ bytes: gzipSync('"ü"'), 'content-encoding': 'gzip' });
+    const { body } = await client.request({ path: '/a b', body: new URLSearchParams({ a: 'ü' }) });
+    expect(body).toBe('ü');
+    expect(seen).toMatchObject([{ url: '/a%20b', body: 'a=%C3%BC' }]);
+    expect(seen[0].headers['content-type']).toMatch(/^application\/x-www-form-urlencoded/);
+  });
+
+  test('reports status 5xx also if its retry succeeds, unless `outcome` expects it', async () => {
+    const { client } = await serve({ status: 500, body: 'oops' }, {}, { status: 503 });
+    const errors = [];
+    const own = client.within({ ...scopeOf(false), onServerError: (one) => errors.push(one) });
+    await own.request({ ...write, idempotent: true });
+    await outcomeOf(own.request({ ...write, outcome: () => 'fail' }));
+    expect(errors).toEqual([{ node: 1, request: 'POST /orders', status: 500, body: 'oops' }]);
+  });
 });
 
-test('a client logs in once, and again after status 401', async () => {
-  const { client } = await serve({}, {}, { status: 401 }, {});
-  let logins = 0;
-  const own = client.within({ ...scopeOf(false), logIn: async () => void logins++ });
-  const counts = [];
-  for (let count = 0; count < 4; count++) {
-    await outcomeOf(own.request({ path: '/' }));
-    counts.push(logins);
-  }
-  expect(counts).toEqual([1, 1, 1, 2]);
+describe('the cookies of a session', () => {
+  test.each([
+    ['b=deleted; Max-Age=0', 'a=1'],
+    ['b=deleted; Path=/; expires=Thu, 01 Jan 1970 00:00:00 GMT', 'a=1'],
+    ['b=; Path=/old; Max-Age=0', 'a=1; b=2'],
+    ['b=', 'a=1; b='],
+    ['c=3; Domain=shop.example; Secure', 'a=1; b=2; c=3'],
+  ])('after %s are %s', async (change, expected) => {
+    const { client, seen } = await serve(
+      { 'set-cookie': ['a=1; Secure; Max-Age=60; Expires=Thu, 01 Jan 1970 00:00:00 GMT', 'b=2'] },
+      { 'set-cookie': change },
+      {},
+    );
+    for (let count = 0; count < 3; count++) await client.request({ path: '/' });
+    expect(seen.map(({ headers }) => headers.cookie)).toEqual([undefined, 'a=1; b=2', expected]);
+  });
+
+  test('expire although they are used, and the client then logs in again', async () => {
+    vi.useFakeTimers({ toFake: ['Date'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { client, seen } = await serve({ 'set-cookie': 'a=1; Max-Age=60' }, {});
+    const perform = workloadOn(client, { path: '/login' });
+    for (let count = 0; count < 3; count++) {
+      await perform((own) => own.request(write));
+      vi.setSystemTime(Date.now() + 40_000);
+    }
+    expect(seen.map(({ url, headers }) => `${url} ${headers.cookie}`)).toEqual([
+      '/login undefined',
+      '/orders a=1',
+      '/orders a=1',
+      '/login undefined',
+      '/orders undefined',
+    ]);
+  });
 });
 
-test.each([
-  [{}, 'the login gave no token or cookie'],
-  [{ authorization: 'Bearer a' }, 'the header authorization of the login was not accepted'],
-])('status 401 after a login with %j says what was sent', async (credentials, expected) => {
-  const { client } = await serve({ status: 401, body: 'log in' });
-  const scope = scopeOf(false);
-  const logIn = async () => void Object.assign(scope.session, { credentials });
-  await expect(client.within({ ...scope, logIn }).request(write)).rejects.toThrow(expected);
-});
-
-test.each([
-  [undefined, { authorization: 'Bearer a' }],
-  [({ body }) => body.user.key, { authorization: 'Bearer b' }],
-  [({ body }) => ({ 'x-key': body.user.key }), { 'x-key': 'b' }],
-])('later requests have the credentials of the login: %#', async (token, expected) => {
-  const { client, seen } = await serve({ body: { user: { token: 'a', key: 'b' } } });
-  const given = { name: 'a', login: { path: '/login', token }, requests: { write } };
+/** Returns a function that runs an operation of one client. */
+function workloadOn(client, login) {
+  const given = { name: 'a', ...(login && { login }), requests: { write } };
   const { http } = withoutRequests(defineSystem({ command: 'app' }), given);
   const context = { client: 0, prng: scopeOf(false).prng, lasting: new Map() };
-  await http.clientFor(client, context, 30_000).request(write);
-  expect(seen[1].headers).toMatchObject(expected);
+  return (operation) => http.perform(client, context, { timeoutMs: 30_000, errorOf }, operation);
+}
+
+describe('a login', () => {
+  const form = { ...write, outcome: ({ status }) => (status === 302 ? 'ok' : undefined) };
+  const isLoggedOut = ({ status }) => status === 419;
+
+  test.each([
+    [{ status: 401 }, {}, 'fail', 2],
+    [{ status: 403 }, {}, 'fail', 2],
+    [{ status: 303, location: '/elsewhere' }, {}, 'info', 2],
+    [{ status: 302, location: 'https://shop.example/login/?next=/orders' }, {}, 'info', 2],
+    [{ status: 302, location: '/login/new' }, {}, 'info', 2],
+    [{ status: 419 }, { isLoggedOut }, 'info', 2],
+    [{ status: 302, location: '/logins' }, {}, 'ok', 1],
+    [{ status: 422 }, {}, 'fail', 1],
+  ])(
+    'after %j with %j: the outcome is %s, and it runs %i times',
+    async (reply, more, outcome, logins) => {
+      const { client, seen } = await serve({}, reply, {});
+      const perform = workloadOn(client, { path: '/login', ...more });
+      expect(await outcomeOf(perform((own) => own.request(form)))).toBe(outcome);
+      await perform((own) => own.request(form));
+      expect(seen.filter(({ url }) => url === '/login')).toHaveLength(logins);
+    },
+  );
+
+  test.each([
+    [{}, 'the login gave no token or cookie'],
+    [{ token: 'a' }, 'the header authorization of the login was not accepted'],
+  ])('that returned %j is described after status 401', async (body, expected) => {
+    const { client } = await serve({ body }, { status: 401, body: 'log in' });
+    const perform = workloadOn(client, { path: '/login' });
+    await expect(perform((own) => own.request(write))).rejects.toThrow(expected);
+  });
+
+  test.each([
+    [undefined, { authorization: 'Bearer a' }],
+    [({ body }) => body.user.key, { authorization: 'Bearer b' }],
+    [({ body }) => ({ 'x-key': body.user.key }), { 'x-key': 'b' }],
+  ])('gives its credentials to later requests: %#', async (token, expected) => {
+    const { client, seen } = await serve({ body: { user: { token: 'a', key: 'b' } } });
+    await workloadOn(client, { path: '/login', token })((own) => own.request(write));
+    expect(seen[1].headers).toMatchObject(expected);
+  });
+});
+
+describe('a refused operation', () => {
+  test('may have happened if another of its requests is still running', async () => {
+    const { client, seen } = await serve({ status: 'never' }, { status: 429 });
+    const both = async (own) => {
+      own.request(write).catch(() => {});
+      await expect.poll(() => seen).toHaveLength(1);
+      await own.request(write);
+    };
+    expect(await outcomeOf(workloadOn(client)(both))).toBe('info');
+  });
+
+  test('sends no further request', async () => {
+    const { client, seen } = await serve({ status: 429 }, {});
+    const operation = vi.fn((own) => own.request(write));
+    expect(await outcomeOf(workloadOn(client)(operation))).toBe('fail');
+    const [kept] = operation.mock.lastCall;
+    await expect(kept.request(write)).rejects.toThrow('already been refused');
+    expect(seen).toHaveLength(1);
+  });
 });

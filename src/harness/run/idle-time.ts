@@ -1,0 +1,48 @@
+/**
+ * Lets idle time pass after the final reads of a simulation, and checks the data again. A sweep or a batch job may repeat or undo a
+ * write many minutes after the fault that left it half done.
+ */
+
+import { sleep, type Task } from '../../base/task.ts';
+import { runFinalOperations } from './final-operations.ts';
+import { isEmptyResult } from './initial-state.ts';
+import type { Invariants } from './invariants.ts';
+import type { Run } from './run.ts';
+import {
+  areAnswers,
+  idleMsOf,
+  readEverywhere,
+  trialReadsOf,
+  violationsWith,
+} from './trial-reads.ts';
+
+const LOOK_EVERY_MS = 30_000;
+
+export function* checkAfterIdleTime(run: Run, invariants: Invariants): Task {
+  const { world, nemesis, progress, recorder } = run;
+  const sinceNs = recorder.entries.findLast(({ f }) => f === 'phase')?.time ?? 0;
+  const leftMs = (): number => idleMsOf(run) - (world.nowNs() - sinceNs) / 1e6;
+  const hasFinding = (): boolean =>
+    run.hasFailed || nemesis.isDecided || progress?.isBroken === true || invariants.isViolated;
+  if (leftMs() <= 0 || hasFinding() || violationsWith(run, []).length > 0) return;
+  while (leftMs() >= 1) {
+    yield* sleep(world, Math.min(LOOK_EVERY_MS, leftMs()));
+    yield* invariants.lookWhileIdle();
+    if (hasFinding()) return;
+  }
+  if (yield* needsFinalsAgain(run)) yield* runFinalOperations(run);
+  yield* invariants.settle();
+}
+
+/** Reads are recorded again only if they show something new. If nothing at all is left, the data has expired. */
+function* needsFinalsAgain(run: Run): Task<boolean> {
+  if (run.workload.final.kind === 'repeated') return true;
+  const { reads } = trialReadsOf(run);
+  if (reads.length === 0) return false;
+  const { endings, entries } = yield* readEverywhere(run, run.clientNodes, reads);
+  if (!endings.every(areAnswers)) return false;
+  const hasExpired = endings
+    .flat()
+    .every(({ type, value }) => type !== 'ok' || isEmptyResult(value));
+  return !hasExpired && violationsWith(run, entries).length > 0;
+}

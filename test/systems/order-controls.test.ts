@@ -1,0 +1,27 @@
+/** The controls of web applications: a default setting decides each verdict. */
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { orderRow, orderRows, slowStartRow } from '../support/controls/order-rows.ts';
+import { simulateRow } from '../support/controls/run.ts';
+
+beforeEach(() => void vi.stubEnv('CI', ''));
+afterEach(() => void vi.unstubAllEnvs());
+
+test.for(orderRows.map((row) => [row.title, row]))('%s', async ([, row]) => {
+  const { verdict, sentence, reasons } = await simulateRow(orderRow(row));
+  expect([`${verdict}: ${sentence}`, ...reasons].join('\n')).toMatch(row.expected);
+});
+
+test('the faults and the clients wait for an application that restarts slowly', async () => {
+  const { verdict, sentence, counts, faults } = await simulateRow(orderRow(slowStartRow));
+  expect(verdict, sentence).toBe('pass');
+  expect(faults.length).toBeGreaterThan(2);
+  expect(counts.add.ok).toBeGreaterThan(counts.add.fail);
+});
+
+test('faults between which no write succeeds are no pass', async () => {
+  const script = Array(12).fill({ fault: 'pause', afterMs: 300, forMs: 200 });
+  const row = { app: { soldOutMs: 1500 }, script, members: { progressMs: 'never' } };
+  const { verdict, reasons } = await simulateRow(orderRow(row));
+  expect(verdict).toBe('not-exercised');
+  expect(reasons.join()).toContain('never reached: writes succeeded between the faults');
+});
