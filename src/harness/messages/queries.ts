@@ -2,9 +2,11 @@
 
 import { counted } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
+import type { Operation } from '../../checker/history.ts';
 import { formatTime } from '../../checker/report.ts';
-import { type Example, mentionsOf, wordsOfMessage } from './mentions.ts';
+import { exampleOf } from './mentions.ts';
 import type { TracedMessage, TracedQuery } from './message-trace.ts';
+import { QueryOwners, timeOf } from './query-owners.ts';
 
 const QUERIES_MAX = 8;
 /** So many statements before the first one without a reply are shown. */
@@ -12,16 +14,17 @@ const LEAD_MAX = 3;
 const REPLY_MAX = 60;
 
 const isUnanswered = ({ reply }: TracedQuery): boolean => (reply?.arrivedUs ?? null) === null;
-const timeOf = ({ request }: TracedQuery): number => request.sentUs * 1000;
 const textOf = ({ text, detail }: TracedMessage): string => (detail ? `${text}  ${detail}` : text);
 
-/** Returns a heading and a line for each statement, or nothing. `nodes` are those that took part in the example. */
+/** Returns a heading and a line for each statement, or nothing. `operations` are all those of the run. */
 export function describeQueries(
   queries: readonly TracedQuery[],
-  example: Example,
-  nodes: readonly number[],
+  operation: Operation,
+  operations: readonly Operation[],
 ): readonly string[] {
-  const carrying = [...mentionsOf(example, queries, ({ request }) => wordsOfMessage(request))];
+  const example = exampleOf(operation);
+  const owners = new QueryOwners(queries, operations);
+  const carrying = owners.carrying(operation);
   const until = Math.max(example.to, ...carrying.map(timeOf));
   // A COMMIT does not have the value, but the loss of its reply may be what went wrong. Later losses only follow from the first.
   const losses = carrying.flatMap(
@@ -34,13 +37,12 @@ export function describeQueries(
           isUnanswered(query),
       ) ?? [],
   );
-  const behind = new Set([...carrying, ...losses]);
-  const isBehind = (query: TracedQuery): boolean => behind.has(query);
-  const isDuring = (query: TracedQuery): boolean =>
-    example.from <= timeOf(query) &&
-    timeOf(query) <= example.to &&
-    (nodes.length === 0 || nodes.some((node) => node === query.request.from));
-  const chosen = queries.filter(carrying.length > 0 ? isBehind : isDuring);
+  const ownLosses = losses.filter((lost) => owners.followsOnly(lost, carrying));
+  const behind = new Set([...carrying, ...ownLosses]);
+  const chosen =
+    carrying.length > 0
+      ? queries.filter((query) => behind.has(query))
+      : owners.sentAlone(operation, example.to);
   if (chosen.length === 0) return [];
   const first = Math.min(chosen.findIndex(isUnanswered) - LEAD_MAX, chosen.length - QUERIES_MAX);
   const shown = chosen.slice(Math.max(0, first)).slice(0, QUERIES_MAX);

@@ -3,9 +3,9 @@
  * The trace hash shows that it was the same run.
  */
 import { violationsIn } from '../../checker/findings.ts';
+import { factsOf } from '../facts/facts.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import type { Runnable } from '../interfaces/runnable.ts';
-import { placeOf } from '../judge/met-faults.ts';
 import { sceneOf } from '../judge/scene.ts';
 import { exampleOf, MENTIONS_MAX, mentionsOf, wordsOfMessage } from '../messages/mentions.ts';
 import {
@@ -48,7 +48,8 @@ export function selectMessages(
 ): MessageTrace {
   const [cause] = violationsIn(result.checks);
   const shownNs = timeOfViolation(result.checks, history) ?? durationNs;
-  const scene = cause && sceneOf(cause, { history, faults: result.faults }, shownNs);
+  const run = { history, faults: result.faults };
+  const scene = cause && sceneOf(cause, run, shownNs);
   const example = scene?.example && exampleOf(scene.example);
   const violationUs = Math.min(shownNs, example?.to ?? shownNs) / 1000;
   const marked = [...(example ? mentionsOf(example, recorded, wordsOfMessage) : [])].slice(
@@ -80,8 +81,10 @@ export function selectMessages(
   ]);
   const messages = all.filter((message) => kept.has(message));
   const omitted = all.length - messages.length;
-  const nodes = scene?.example === undefined ? [] : placeOf(scene.example).nodes;
-  const lines = example === undefined ? [] : describeQueries(queries, example, nodes);
+  const lines =
+    scene?.example === undefined
+      ? []
+      : describeQueries(queries, scene.example, factsOf(run).operations);
   const trace = { fromUs: 0, toUs, nodeNames, messages, cuts, omitted };
   return lines.length === 0 ? trace : { ...trace, queries: lines };
 }
