@@ -12,7 +12,7 @@ import { planHash } from '../plan/plan-hash.ts';
 import type { Recording } from '../recording/recording.ts';
 import { certainties } from './certainty.ts';
 import { CLEAR_DIFFERENCE, likelihoods } from './likelihood.ts';
-import { type FailedRun, type ShrinkResult, shrinkPlan, signatureOf } from './shrink.ts';
+import { type FailedRun, failsAlike, type ShrinkResult, shrinkPlan } from './shrink.ts';
 
 /** The parts of a run that shrinking reads. */
 export interface SimulatedRun {
@@ -87,7 +87,7 @@ export function shrinkAndExplain(
   const stepLimitMs = first.durationMs + STEP_SPARE_MS;
   const failedRun = (candidate: Plan, ...forks: Fork[]): typeof smallest | undefined => {
     const run = simulate(candidate, { forks, stepLimitMs });
-    return signatureOf(run.result) === signatureOf(first) ? run : undefined;
+    return failsAlike(run.result, first) ? run : undefined;
   };
   // The search proposes some plans several times, and a simulation would answer the same.
   const refused = new Set<string>();

@@ -2,7 +2,7 @@
  * Makes a failing plan small, in every world. A generator proposes smaller plans, and an oracle says whether they still fail. In
  * simulation the oracle is exact, because one run decides. On real nodes it is statistical: see `jobs/tasks/shrink-real.ts`.
  *
- * Invariant: `smallest.run` has the signature of the first failure, and it is a run of `smallest.plan`, apart from steps and faults
+ * Invariant: `smallest.run` fails like the first run, and it is a run of `smallest.plan`, apart from steps and faults
  * that the run never reached. So shrinking can stop at any time with a valid result. That result is called minimal only if the
  * oracle has decided every candidate.
  */
@@ -41,6 +41,28 @@ export function signatureOf(result: RunResult): string {
   const isCrash = cause?.property === property('Crash');
   const [error = ''] = (isCrash && /\b(?:[A-Z]\w*)?Error\b/.exec(cause.message)) || [];
   return `${result.verdict}:${kind}${error && `/${error}`}`;
+}
+
+/** The words of a finding that the tested program or its test has worded, without data. Other findings are told apart by their kind. */
+function ownWordsOf(result: RunResult): readonly string[] {
+  const [cause] = violationsIn(result.checks);
+  if (cause === undefined) return [];
+  const { anomaly, message } = cause;
+  const isAssertion = /^(assertion-failed$|broken-)/.test(anomaly?.kind ?? 'assertion-failed');
+  const isCrash = cause.property === property('Crash');
+  const text = isAssertion ? message : (isCrash && /Error\b.*/.exec(message)?.[0]) || '';
+  const words = text.toLowerCase().match(/[\p{L}\d_]+/gu) ?? [];
+  return words.filter((word) => !/\d/.test(word)).map((word) => word.replace(/s$/, ''));
+}
+
+/**
+ * True if the result is the same failure as `first`. One assertion or one class of errors may stand for several problems, so the message
+ * must say nothing new. It may say less, because a smaller run has fewer examples.
+ */
+export function failsAlike(result: RunResult, first: RunResult): boolean {
+  if (signatureOf(result) !== signatureOf(first)) return false;
+  const known = new Set(ownWordsOf(first));
+  return ownWordsOf(result).every((word) => known.has(word));
 }
 
 export type { FailedRun };

@@ -1,7 +1,8 @@
 /** Runs plans on real nodes, several at once, and says which of them fail as an earlier run did. */
 
+import type { RunResult } from '../../harness/interfaces/result.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
-import { signatureOf } from '../../harness/shrink/shrink.ts';
+import { failsAlike } from '../../harness/shrink/shrink.ts';
 import { discardNodeFiles } from '../../harness/store/node-files.ts';
 import { cores, type FinishedRun, type RunContext } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
@@ -18,20 +19,20 @@ export class SideBySide {
   lastMs = 0;
   width: number;
   readonly #world: RealWorldName;
-  readonly #signature: string;
+  readonly #first: RunResult;
   readonly #context: RunContext;
 
-  constructor(world: RealWorldName, signature: string, context: RunContext) {
+  constructor(world: RealWorldName, first: RunResult, context: RunContext) {
     this.width = world === 'running' ? 1 : WIDTH;
     // Each world listens for the end of the process.
     process.setMaxListeners(Math.max(process.getMaxListeners(), LISTENERS_PER_RUN * WIDTH));
     this.#world = world;
-    this.#signature = signature;
+    this.#first = first;
     this.#context = context;
   }
 
   isAlike({ result }: FinishedRun): boolean {
-    return signatureOf(result) === this.#signature;
+    return failsAlike(result, this.#first);
   }
 
   /** Yields the runs in the order of the plans, but none that was interrupted. */

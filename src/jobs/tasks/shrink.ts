@@ -5,12 +5,13 @@ import { basename, resolve } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { isBuilt } from '../../build/installation.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
 import { ExitCode } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import { isTimed, type Plan } from '../../harness/plan/plan.ts';
 import { planHash } from '../../harness/plan/plan-hash.ts';
 import { narrow, withFaults } from '../../harness/shrink/narrow.ts';
-import { signatureOf } from '../../harness/shrink/shrink.ts';
+import { failsAlike } from '../../harness/shrink/shrink.ts';
 import { createRunDirectory, RunDirectory } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
@@ -105,7 +106,7 @@ async function regressionOfSimulated(
 ): Promise<Regression> {
   if (!isTimed(whole)) return run;
   const faults = whole.faults.filter(({ id }) => run.plan.faults.some((one) => one.id === id));
-  const found = await firstFailing([withFaults(whole, faults)], signatureOf(run.result), context);
+  const found = await firstFailing([withFaults(whole, faults)], run.result, context);
   return found ?? { plan: whole, result: first };
 }
 
@@ -179,7 +180,7 @@ async function real(
     const shrunk = await shrinkInSimulation(exact.plan, leftMs, given);
     return { first, shrunk: { ...shrunk, regression: exact }, runs };
   }
-  const nodes = new SideBySide(world, signatureOf(first.result), context);
+  const nodes = new SideBySide(world, first.result, context);
   const shrunk = await shrinkForReal(first, nodes, endMs, context);
   return { first, shrunk, runs: runs + nodes.runs };
 }
@@ -207,13 +208,13 @@ export async function failingSimulation(
   const ordered = plans.toSorted(
     (a, b) => Number(a.faults.length === 0) - Number(b.faults.length === 0),
   );
-  return await firstFailing(ordered, signatureOf(first.result), context);
+  return await firstFailing(ordered, first.result, context);
 }
 
 /** Simulates the plans, and then those with faults again with other seeds. */
 async function firstFailing(
   plans: readonly Plan[],
-  signature: string,
+  first: RunResult,
   context: RunContext,
 ): Promise<Regression | undefined> {
   const reseeded = Array.from({ length: SIMULATED_SEEDS - 1 }, (_, turn) =>
@@ -223,7 +224,7 @@ async function firstFailing(
   );
   const tasks = [...plans, ...reseeded.flat()].map((plan) => ({ plan, keep: 'never' as const }));
   for await (const { plan, result } of runAll(tasks, { world: 'simulation' }, context)) {
-    if (signatureOf(result) === signature) return { plan, result };
+    if (failsAlike(result, first)) return { plan, result };
     if (result.verdict === 'harness-error') {
       context.progress.line(`the simulation was given up: ${result.sentence}`);
       break;

@@ -6,7 +6,11 @@ const [quiet, killing] = [{ faults: [] }, { faults: ['kill'] }];
 
 /** `fails` gets a plan, and whether other runs are under way beside it. */
 async function firstFailure(fails) {
-  const nodes = new SideBySide('process', 'violation:', { progress: { line() {} } });
+  const nodes = new SideBySide(
+    'process',
+    { verdict: 'violation', checks: [] },
+    { progress: { line() {} } },
+  );
   nodes.run = async function* (plans) {
     const isBeside = nodes.width > 1 && plans.length > 1;
     for (const plan of plans)
