@@ -5,6 +5,7 @@ import type { CommandAnswer, ServerEffect, ServerEvent } from '../../base/server
 import { messageOf } from '../../base/thrown.ts';
 import { MessageRecorder } from '../messages/message-trace.ts';
 import type { Narration } from '../messages/narrator.ts';
+import { BoundedLog } from '../output/bounded-log.ts';
 import type { ClusterSpec } from '../plan/plan.ts';
 import { allEnded } from '../support/all-ended.ts';
 import { fullMessageOf } from '../support/harness-error.ts';
@@ -111,16 +112,13 @@ type Starters = Readonly<Record<string, ServiceStarter>> | undefined;
 
 const POLL_MS = 100;
 const MAX_POLLS = 600;
-/** Of a longer log, the older half is dropped. */
-const LOG_CHARACTERS = 16_000_000;
 
 export class UsedServices {
   readonly #running = new Map<string, RunningService>();
 
   /** The messages between real nodes and their services. */
   readonly recorder = new MessageRecorder();
-  /** The output of each real service. */
-  readonly logs = new Map<string, string>();
+  readonly #logs = new Map<string, BoundedLog>();
   #print: ServiceRun['print'] | undefined;
   #keptIn: string | undefined;
   #lastEnds: readonly ServiceEnd[] | undefined;
@@ -161,9 +159,23 @@ export class UsedServices {
   #printerOf(name: string): ServiceRun['print'] {
     return (line) => {
       this.#print?.(line, name);
-      const log = `${this.logs.get(name) ?? ''}${line}\n`;
-      this.logs.set(name, log.length > LOG_CHARACTERS ? `…${log.slice(-LOG_CHARACTERS / 2)}` : log);
+      this.log(name, line);
     };
+  }
+
+  log(name: string, line: string): void {
+    const log = this.#logs.get(name) ?? new BoundedLog();
+    this.#logs.set(name, log);
+    log.add(line);
+  }
+
+  /** The output of each service. */
+  get logs(): ReadonlyMap<string, string> {
+    return new Map(Array.from(this.#logs, ([name, log]) => [name, log.text()]));
+  }
+
+  get isEmpty(): boolean {
+    return this.#running.size === 0;
   }
 
   /** Starts all services at once, and calls back when they serve. Without services it calls back before it returns. */

@@ -15,7 +15,7 @@ export interface OutputLine {
   readonly text: string;
   /** The service or the client program that printed it. The text begins with this name. */
   readonly source?: string;
-  /** So many lines of this node were left out before this one. */
+  /** So many lines of this node, or of this source, were left out before this one. */
   readonly omitted?: number;
 }
 
@@ -36,7 +36,8 @@ export class TimedOutput {
   onLine: ((line: string, node: number, time: number) => void) | undefined;
   /** Gets the lines that are assertions. A broken one stays in the output, in words. */
   onAssertion: ((node: number, assertion: Assertion) => void) | undefined;
-  readonly #byNode = new Map<number, OutputLine[]>();
+  /** By source, or else by node. */
+  readonly #byWriter = new Map<string | number, OutputLine[]>();
   #whole: { lines: OutputLine[]; omitted: number } | undefined;
   #room = WHOLE_CHARACTERS;
 
@@ -60,7 +61,8 @@ export class TimedOutput {
   }
 
   #keep(node: number, time: number, text: string, source?: string): void {
-    const lines = this.#byNode.get(node) ?? [];
+    const writer = source === undefined ? node : `${node} ${source}`;
+    const lines = this.#byWriter.get(writer) ?? [];
     this.onLine?.(text, node, time);
     if (this.#whole !== undefined) {
       this.#room -= text.length + LINE_OVERHEAD;
@@ -74,12 +76,12 @@ export class TimedOutput {
       text: json ?? shortened(text, LINE_LENGTH),
       ...(source && { source }),
     });
-    this.#byNode.set(node, lines.length > LINES_PER_NODE ? thinned(lines) : lines);
+    this.#byWriter.set(writer, lines.length > LINES_PER_NODE ? thinned(lines) : lines);
   }
 
   /** In the order of their times. */
   lines(): readonly OutputLine[] {
-    return [...this.#byNode.values()].flat().sort((a, b) => a.time - b.time);
+    return [...this.#byWriter.values()].flat().sort((a, b) => a.time - b.time);
   }
 }
 

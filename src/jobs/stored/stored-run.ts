@@ -9,6 +9,7 @@ import type { TimedEvent } from '../../harness/interfaces/evidence.ts';
 import { RESULT_FORMAT, type RunResult } from '../../harness/interfaces/result.ts';
 import type { SessionFormat, SystemTraits } from '../../harness/interfaces/traits.ts';
 import type { WireRecording } from '../../harness/messages/wire-tap/wire-tap.ts';
+import { leftOutLine } from '../../harness/output/bounded-log.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import type { Recording } from '../../harness/recording/recording.ts';
@@ -129,15 +130,21 @@ export function saveRun(
   return writeRunReports(directory.path, { ...readReportInput(directory), protocol });
 }
 
-/** A verdict names these files. Simulated nodes and services have written none, and neither has a real node that printed nothing. */
+/** A verdict names these files. Cores and client programs have written none, and neither has a node that printed nothing. */
 function writeMissingLogs(directory: RunDirectory, { logs, output = [] }: Recording): void {
-  const files = new Map(
-    Array.from(logs, ([node, lines]) => [`servers/${node}/server.log`, [...lines]]),
-  );
-  for (const { node, source, text } of output) {
-    if (source === undefined || logs.has(node) || !/^[\w.-]+$/.test(source)) continue;
-    const name = `services/${source}.log`;
-    files.set(name, [...(files.get(name) ?? []), text.slice(source.length + 2)]);
+  const nameOf = (node: number): string => `servers/${node}/server.log`;
+  const files = new Map<string, string[]>();
+  for (const { node, source, text, omitted } of output) {
+    const isOfNode = logs.has(node);
+    if (!isOfNode && !/^[\w.-]+$/.test(source ?? '')) continue;
+    const name = isOfNode ? nameOf(node) : `services/${source}.log`;
+    const lines = files.get(name) ?? [];
+    files.set(name, lines);
+    if (omitted !== undefined) lines.push(leftOutLine(omitted));
+    lines.push(isOfNode ? text : text.slice(`${source}: `.length));
+  }
+  for (const [node, lines] of logs) {
+    if (!files.has(nameOf(node))) files.set(nameOf(node), [...lines]);
   }
   for (const [name, lines] of files) {
     if (!existsSync(directory.file(name)))

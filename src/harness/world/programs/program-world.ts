@@ -19,11 +19,13 @@ import type {
   Probe,
   ProbeResult,
   Remains,
+  ServerFiles,
   WorldClient,
 } from '../../interfaces/world.ts';
 import { CLIENTS } from '../../interfaces/world.ts';
 import { untilCarriedOut, WorldError } from '../../interfaces/world-error.ts';
 import { type MessageRecorder, TEST_ENDPOINT } from '../../messages/message-trace.ts';
+import { BoundedLog } from '../../output/bounded-log.ts';
 import { exitReason } from '../../output/last-words.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { fullMessageOf } from '../../support/harness-error.ts';
@@ -70,6 +72,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   readonly machines: ProgramMachines;
   override readonly services = new UsedServices();
   readonly #output = readableOutput(this);
+  readonly #logs = new Map<number, BoundedLog>();
   readonly #options: ProgramWorldOptions;
   readonly #site: Site;
   readonly #computers: readonly Computer[];
@@ -100,6 +103,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       watch,
       patch: patchGlobals,
     });
+    for (let node = 1; node <= plan.cluster.nodes; node++) this.#logs.set(node, new BoundedLog());
+    this.#output.onLine = (line, node) => this.#logs.get(node)?.add(line);
     this.machines = {
       kind: 'programs',
       streams: this.#site.streams,
@@ -173,7 +178,10 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     const site = new ProgramServiceSite(
       this.#site,
       this.#computers.map(({ machine }) => machine),
-      (source, line) => this.emit('output', { node: CLIENTS, line, source }),
+      (source, line) => {
+        this.services.log(source, line);
+        this.emit('output', { node: CLIENTS, line, source });
+      },
       servicesFolder,
     );
     yield* untilCarriedOut((done) => this.services.simulate(system.uses, site, done));
@@ -355,7 +363,10 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       this.#afterStop = resume;
     });
     const logs = new Map(this.#addresses.map(({ node }) => [node, this.#lastLines(node)]));
-    return { files: new Map(), logs, ...this.#fingerprint() };
+    const fileOf = (log: BoundedLog): ServerFiles =>
+      new Map([['server.log', new TextEncoder().encode(log.text())]]);
+    const files = new Map(Array.from(this.#logs, ([node, log]) => [node, fileOf(log)]));
+    return { files, logs, ...this.#fingerprint() };
   }
 
   #fingerprint(): Fingerprint {

@@ -28,6 +28,7 @@ import type {
 } from '../../interfaces/world.ts';
 import { clientEndpoint, type MessageRecorder } from '../../messages/message-trace.ts';
 import { type ConnectionTap, type WireEvent, WireTap } from '../../messages/wire-tap/wire-tap.ts';
+import { BoundedLog } from '../../output/bounded-log.ts';
 import type { LogRecord } from '../../output/log-record.ts';
 import { heartbeatMsOf, type Plan } from '../../plan/plan.ts';
 import { HarnessError } from '../../support/harness-error.ts';
@@ -75,7 +76,7 @@ interface Node {
   readonly clock: ServerClock;
   incarnation: number;
   life: ServerHost | undefined;
-  readonly log: string[];
+  readonly log: BoundedLog;
   /** First and last event of this life, with the simulated time of each. */
   firstEvent: SeenEvent | undefined;
   lastEvent: SeenEvent | undefined;
@@ -92,7 +93,7 @@ interface SeenEvent {
 }
 
 const DATA_DIR = '/data';
-const MAX_LOG_LINES = 200;
+const LOG_CHARACTERS = 40_000;
 const WORD_TIMEOUT_MS = 1000;
 const LINK_PROBE_MS = 500;
 /** Longer than any latency without a fault, so that a packet that is sent at its begin is lost. */
@@ -216,7 +217,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       },
       incarnation: 0,
       life: undefined,
-      log: [],
+      log: new BoundedLog(LOG_CHARACTERS),
       firstEvent: undefined,
       lastEvent: undefined,
     });
@@ -237,7 +238,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
         this.probeMode(id, (result) =>
           done(result.probe === 'mode' && !['not-serving', 'unreachable'].includes(result.mode)),
         ),
-      log: (line) => this.#node(id).log.push(line),
+      log: (line) => this.#node(id).log.add(line),
     });
   }
 
@@ -614,7 +615,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       node.life = undefined;
       node.disk.kill();
       files.set(node.id, node.disk.evidenceBelow(DATA_DIR));
-      logs.set(node.id, node.log);
+      logs.set(node.id, node.log.lines());
     }
     this.#isStopped = true;
     this.#stage.queue.clear();
@@ -676,13 +677,10 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
         this.#logRecords.push(record);
         this.emit('log', record);
       },
-      onLog: (line) => {
-        node.log.push(line);
-        if (node.log.length > MAX_LOG_LINES) node.log.shift();
-      },
+      onLog: (line) => node.log.add(line),
       onExit: (code, reason, isCrash) => {
         if (!isCrash && node.trouble.excusesExit(disk.refusals > refusals))
-          node.log.push(`ended with code ${code}: ${reason}`);
+          node.log.add(`ended with code ${code}: ${reason}`);
         else this.emit('exit', { node: id, time: this.nowNs(), code, reason, isCrash });
         if (node.life === life) this.#processGone(node);
       },

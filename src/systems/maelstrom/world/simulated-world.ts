@@ -4,6 +4,7 @@ import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { HandlerMachines } from '../../../harness/interfaces/machines.ts';
 import type { DrivenWorld, ServerFiles } from '../../../harness/interfaces/world.ts';
+import { BoundedLog } from '../../../harness/output/bounded-log.ts';
 import { Stage } from '../../../harness/world/simulation/stage.ts';
 import type { Message } from '../node/message.ts';
 import { Node, type NodeDefinition } from '../node/node.ts';
@@ -106,6 +107,7 @@ const LOG_LINES = 200;
 
 class SimulatedNode implements NodeHost {
   readonly lastWords: string[] = [];
+  readonly #log = new BoundedLog();
   readonly #options: SimulatedNodeOptions;
   #node: Node | undefined;
   #life = 0;
@@ -133,6 +135,7 @@ class SimulatedNode implements NodeHost {
       random: () => prng.int(0, RANDOM_STEPS - 1) / RANDOM_STEPS,
       log: (text) => {
         this.#options.print(text);
+        this.#log.add(text);
         this.lastWords.push(text);
         if (this.lastWords.length > LOG_LINES) this.lastWords.shift();
       },
@@ -197,7 +200,6 @@ class SimulatedNode implements NodeHost {
   }
 
   files(): ServerFiles {
-    const text = this.lastWords.map((line) => `${line}\n`).join('');
-    return new Map([['stderr.log', new TextEncoder().encode(text)]]);
+    return new Map([['stderr.log', new TextEncoder().encode(this.#log.text())]]);
   }
 }
