@@ -278,11 +278,10 @@ function outageOf(ofServices: readonly Choice[], ofNodes: readonly Choice[], prn
     // A power loss does not count if the service has written nothing.
     const own = kinds.filter((kind) => kind.service === name && !hasCondition(kind, 'setting'));
     const silencing = own.filter((kind) => hasTag(kind, 'silences'));
-    return (
-      own.find((kind) => hasTag(kind, 'stops')) ??
-      silencing.find((kind) => hasTag(kind, 'deposes')) ??
-      silencing.slice(0, 1)
-    );
+    const silence = silencing.find((kind) => hasTag(kind, 'deposes')) ?? silencing.slice(0, 1);
+    const stop = own.find((kind) => hasTag(kind, 'stops'));
+    if (stop === undefined) return silence;
+    return hasTag(stop, 'needs-files') ? [stop, silence].flat() : stop;
   });
   if (ofEach.length > 0) return ofEach;
   const able = ofNodes

@@ -84,6 +84,8 @@ export type FaultTag =
   | 'slow-steps'
   /** It waits until the system serves, and overlaps with no other generated fault. */
   | 'alone'
+  /** A default run leaves it out while its service has no files, because it would erase what the service keeps in memory. */
+  | 'needs-files'
   /** For the faults that a system brings: it runs only if it is named. */
   | 'on-request';
 
@@ -103,7 +105,7 @@ export type Condition =
   /** Its steps use the operator of a simulation. */
   | { readonly of: 'operator' }
   | { readonly of: 'world'; whyNot(world: Abilities): string | undefined }
-  /** `whyNot` returns a reason if its links have carried nothing so far. A plan with phases then leaves the fault out. */
+  /** `whyNot` returns a reason if its links have carried nothing so far, or its service is unfit for it. A plan with phases then leaves the fault out. */
   | { readonly of: 'traffic'; whyNot(world: World): Task<string | undefined> };
 
 export interface ParamRule {

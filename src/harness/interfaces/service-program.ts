@@ -89,6 +89,8 @@ export interface ServiceTarget {
   change(change: ServiceChange, done: Done): void;
   /** Present if the links of a stopped service accept connections and end them, as a load balancer does. Now they refuse them. */
   refuse?(): void;
+  /** Present if the harness can see the folder `data` of the service. */
+  hasFiles?(): boolean;
   /** Why the last power loss could not have lost anything. */
   whyUnmet?(): string | undefined;
   isServing(done: (isServing: boolean) => void): void;

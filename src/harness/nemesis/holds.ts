@@ -17,7 +17,13 @@ const POLL_MS = 50;
 
 /** A disk fault has affected the program if it did so on one of its victims. */
 export function whyUnmet(world: World, injections: readonly HeldInjection[]): string | undefined {
-  const reasons = injections.map((injection) => disksOf(world)?.whyUnmet(injection));
+  // A node with services may keep nothing itself. Its power loss still leaves its sessions and locks behind.
+  const mayBeStateless = world.services?.isEmpty === false;
+  const reasons = injections.map((injection) =>
+    mayBeStateless && injection.action === 'power-loss'
+      ? undefined
+      : disksOf(world)?.whyUnmet(injection),
+  );
   return reasons.includes(undefined) ? undefined : reasons[0];
 }
 

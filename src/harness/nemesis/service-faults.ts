@@ -1,9 +1,11 @@
 /** The faults of a service that is one program. */
 
+import { required } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import { all, now, sleep, type Task, until, untilDone } from '../../base/task.ts';
 import { type BreakOrder, Breaks } from '../interfaces/breaks.ts';
 import {
+  conditionOf,
   type FaultContext,
   type FaultKind,
   type FaultSteps,
@@ -242,8 +244,7 @@ export const diskSetting = (name: string): string => `${name}LosesPower`;
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
 export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
   const { steps, isOfServer, refusal, servers, needs = [], ...row }: Row = rows[fault];
-  const serviceIn = (world: World): ServiceTarget =>
-    world.services?.get(name) as unknown as ServiceTarget;
+  const serviceIn = (world: World): ServiceTarget => serviceOf(world, name);
   const needsStandby = servers === 'standby' && !(refusal && refusals?.[refusal]);
   function* whyNoTraffic(world: World): Task<string | undefined> {
     const why = needsStandby ? whyNoStandby(name, serviceIn(world)) : undefined;
@@ -281,6 +282,21 @@ export function serviceFault(name: string, fault: ServiceFault, refusals?: Refus
     }),
   };
 }
+
+/** For a program that may keep its state only in memory, as a stub does. Its loss would be blamed on the nodes. */
+export function onlyWithFiles(kind: FaultKind, name: string): FaultKind {
+  const traffic = required(conditionOf(kind, 'traffic'), 'the condition of a service');
+  function* whyNot(world: World): Task<string | undefined> {
+    const why = yield* traffic.whyNot(world);
+    if (why !== undefined || serviceOf(world, name).hasFiles?.() !== false) return why;
+    return `${name} has no files in data, so it would lose its state. To inject them anyway, list them in its \`faults\``;
+  }
+  const needs = kind.needs.map((need) => (need === traffic ? { ...traffic, whyNot } : need));
+  return { ...kind, needs, tags: [...(kind.tags ?? []), 'needs-files'] };
+}
+
+const serviceOf = (world: World, name: string): ServiceTarget =>
+  world.services?.get(name) as unknown as ServiceTarget;
 
 /** The nodes that have opened TCP connections to the service, and those that had only other traffic with it. */
 function usersOf(

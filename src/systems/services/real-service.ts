@@ -1,6 +1,6 @@
 /** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
 
-import { rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { perform } from '../../base/task.ts';
 import { defineSystem } from '../../harness/define/define-system.ts';
@@ -123,6 +123,9 @@ export async function startService(
           links.accept(done);
         });
       },
+      ...(description.image === undefined && {
+        hasFiles: () => readdirSync(world.dataFolderOf(1)).length > 0,
+      }),
       refuse: () => links.refuse(),
       isPaused: (done) =>
         perform(world.probe({ probe: 'process', node: 1 }), ({ state }) =>

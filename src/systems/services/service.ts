@@ -1,7 +1,7 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
 
 import { messageOf } from '../../base/thrown.ts';
-import type { FaultKind } from '../../harness/interfaces/fault-kind.ts';
+import { type FaultKind, hasTag } from '../../harness/interfaces/fault-kind.ts';
 import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
 import type { ServiceProgram, SteppedProgram } from '../../harness/interfaces/service-program.ts';
 import { NO_SERVICE, type UsedService } from '../../harness/interfaces/used-service.ts';
@@ -9,6 +9,7 @@ import type { QueryAnswer, Resume, ServiceEnd } from '../../harness/interfaces/u
 import {
   ALL_SERVICE_FAULTS,
   faultsWith,
+  onlyWithFiles,
   SERVICE_FAULTS,
   type ServiceFault,
   serviceFault,
@@ -49,7 +50,7 @@ export interface ServiceAccess {
 export interface CommonServiceOptions {
   /** Runs the server in a container of this Docker image, which must already be pulled or built. Default: a process on this host. */
   readonly image?: string;
-  /** The faults that Umpire may inject into this service. Default: all. */
+  /** The faults that Umpire may inject into this service. Default: all, except that a default run stops a `service` only if it has files. */
   readonly faults?: readonly ServiceFault[];
 }
 
@@ -115,6 +116,8 @@ export function describedService(
   const faults = asked ?? possible;
   const kindOf = (name: string, fault: ServiceFault): FaultKind => {
     const kind = serviceFault(name, fault, refusals);
+    const mayForget = replication === undefined && hasTag(kind, 'stops');
+    if (mayForget && asked === undefined) return onlyWithFiles(kind, name);
     // Few Redis clients survive it by default, and only a hosted server with a replica does this.
     const isRare = fault === 'switchover' && !hasReplicas && asked === undefined;
     return isRare ? { ...kind, tags: [...(kind.tags ?? []), 'on-request'] } : kind;

@@ -40,8 +40,8 @@ function register(environment, { image, stallMs, hangingOpens = 0, leader }) {
   return [system, { draw, operations: { read: call, write: call }, check: registerModel() }];
 }
 
-function onService(environment, { serviceStartMs = 0 }) {
-  const db = service({ program: ({ host, port }) => ({ command: ['node', here('store.mjs'), host, `${port}`, `${serviceStartMs}`] }) });
+function onService(environment, { serviceStartMs = 0, isInMemory, serviceFaults }) {
+  const db = service({ program: ({ host, port }) => ({ command: ['node', here('store.mjs'), host, `${port}`, `${serviceStartMs}`, isInMemory ? '1' : ''] }), ...(serviceFaults && { faults: serviceFaults }) });
   return defineSystem({ module: here('client.mjs'), uses: { db }, environment });
 }
 

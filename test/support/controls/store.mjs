@@ -1,9 +1,10 @@
 // A service with a queue of jobs, a set of finished jobs, and a lock. `startMs` delays each start after the first.
+// With a fourth argument, it keeps its state only in memory.
 import { existsSync } from 'node:fs';
 import { append, recover } from './journal.mjs';
 import { serve } from './link.mjs';
 
-const [host, port, startMs] = process.argv.slice(2);
+const [host, port, startMs, isInMemory] = process.argv.slice(2);
 const delayMs = existsSync('data/journal') ? Number(startMs) : 0;
 const [queue, done] = [[], []];
 let holder;
@@ -14,11 +15,11 @@ const changes = {
   acquire: (owner) => void (holder = owner),
   release: () => void (holder = undefined),
 };
-for (const [f, value] of recover()) changes[f](value);
+for (const [f, value] of isInMemory ? [] : recover()) changes[f](value);
 
 function changeIf(isAllowed, f, value) {
   if (!isAllowed) return false;
-  append([f, value]);
+  if (!isInMemory) append([f, value]);
   changes[f](value);
   return true;
 }

@@ -97,6 +97,15 @@ const firstStartRows = [
 }));
 
 const rows = [
+  ...[undefined, ['kill']].map((serviceFaults) => ({
+    title: `a service keeps its state in memory, and ${serviceFaults ? 'lists' : 'does not list'} its faults`,
+    system: 'set',
+    isInMemory: true,
+    serviceFaults,
+    hasNoFaults: false,
+    timeLimitMs: 20_000,
+    expected: serviceFaults ? LOST : PASS,
+  })),
   ...crashRows,
   ...['in an operation', 'in the module', 'after the timeout', 'in a trial read'].map((where) => ({
     title: `a failed assertion ${where}`,
@@ -204,6 +213,16 @@ export const verdictRows = rows.map((row) => ({
 
 export const commandRows = [
   ...firstStartRows,
+  {
+    title: 'a real node that keeps its state in a service loses its power',
+    source: 'control.mjs',
+    system: 'set',
+    world: 'process',
+    needsDisks: true,
+    script: [{ fault: 'power-loss', afterMs: 500, forMs: 200 }],
+    timeLimitMs: 2000,
+    expected: /^pass.*1 fault verified/,
+  },
   ...[false, true].map((isLossy) => ({
     title: `a real node may crash, and ${isLossy ? 'loses a write' : 'keeps its data'}`,
     module: 'crashing.mjs',

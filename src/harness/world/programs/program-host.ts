@@ -7,6 +7,7 @@ import { writeTexts } from '../stepped/machine-files.ts';
 import type { Ending, SteppedMachine } from '../stepped/stepped-machine.ts';
 import { isNodeCommand, launchOf } from './command.ts';
 import type { Computer } from './computer.ts';
+import { HOME } from './file-paths.ts';
 import type { ProgramExit } from './guest.ts';
 import { runMain } from './loader.ts';
 import { type PdbRequest, PdbStop } from './python/python.ts';
@@ -29,6 +30,8 @@ export interface ProgramHost
   setPaused(isPaused: boolean): void;
   /** Only for stepped programs. */
   stopInPdb?(request: PdbRequest): PdbStop;
+  /** True if its folder `data` is not empty. */
+  hasFiles(): boolean;
   /** Makes all files durable. */
   flushAll(): void;
   /** Asks the running program for its clocks. The result is undefined if it does not respond in time. */
@@ -50,6 +53,10 @@ export function guestHost({ queue, epochMs }: Site, computer: Computer): Program
     isRunning: () => computer.guest?.isDead === false,
     start: (program) => void computer.start(launchOf(program), runMain),
     setPaused: (isPaused) => computer.guest?.setPaused(isPaused),
+    hasFiles(): boolean {
+      const data = computer.files.find(computer.files.locate(`${HOME}/data`));
+      return data?.kind === 'directory' && data.entries.size > 0;
+    },
     flushAll: () => computer.files.flushAll(),
     readClocks(withinMs, done): void {
       const { guest } = computer;
@@ -134,6 +141,10 @@ class SteppedHost implements ProgramHost {
 
   stopInPdb(request: PdbRequest): PdbStop {
     return new PdbStop(this.#stepped, request);
+  }
+
+  hasFiles(): boolean {
+    return readdirSync(`${this.#stepped.folder}/data`).length > 0;
   }
 
   flushAll(): void {

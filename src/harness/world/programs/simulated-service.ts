@@ -85,6 +85,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
         hasServed ||= isServing;
         this.schedule(0, () => done(isServing));
       },
+      hasFiles: () => host.hasFiles(),
       failure: () => failure,
     };
   }

@@ -273,6 +273,10 @@ export abstract class RealWorld extends BaseWorld implements World {
     return ensemble;
   }
 
+  dataFolderOf(node: number): string {
+    return required(this.#peers.get(node), 'a node that has started').server.dataDir;
+  }
+
   nowNs(): number {
     return Number(process.hrtime.bigint() - this.#startedNs);
   }

@@ -3,9 +3,16 @@ import { service } from 'umpire/services';
 import { environment } from '../programs/library.mjs';
 import { commandOf } from './glue.mjs';
 
+/** The guarantees of these tests hold when a server restarts with an empty memory, so it gets every fault. */
+const faults = [
+  ...['reset', 'lose-reply', 'cut', 'delay', 'kill', 'power-loss', 'close', 'truncate', 'fragment', 'half-open'],
+  ...['sigterm', 'pause', 'late-reply', 'blackhole'],
+];
+
 /** One of the servers of programs/servers.mjs. */
 export const server = (kind) =>
   service({
+    faults,
     program: ({ host, port }) => ({ command: [...commandOf('servers'), kind, host, `${port}`], environment }),
   });
 
@@ -27,6 +34,7 @@ const startNats = 'PATH="$PATH:/usr/sbin" exec nats-server "$@"';
 
 export const nats = () =>
   service({
+    faults,
     program: ({ host, port }) => ({
       command: ['sh', '-c', startNats, 'sh', '-a', host, '-p', `${port}`],
     }),
