@@ -6,7 +6,7 @@ import type { World } from '../interfaces/world.ts';
 export const SLOW_PACE = { afterMs: 3000, pauseMs: 100 } as const;
 
 /** A simulation may wait for many minutes until a batch job has run. */
-const SLOWEST_PACE = { afterMs: 90_000, pauseMs: 3000 } as const;
+const SLOWEST_PACE = { afterMs: 100_000, pauseMs: 3000 } as const;
 
 interface Alarm {
   readonly dueNs: number;

@@ -18,6 +18,7 @@ const OWN_SETTINGS = { application_name: OWN_NAME, synchronous_commit: 'off' };
 
 /** The end of a query that lists the sessions of all clients but the harness. */
 export const OTHERS = `pg_stat_activity WHERE backend_type = 'client backend' AND application_name <> '${OWN_NAME}'`;
+
 /** The classes of SQLSTATE that a fault can cause: of connections, rollbacks, resources, locks, operators and the system. */
 const FAULT_CLASSES = ['08', '40', '53', '55', '57', '58'];
 

@@ -18,7 +18,7 @@ function planned(members = {}, options = {}) {
     const [first, second, third] = operationsOf(from, client, workload);
     return [first, second, third];
   };
-  return { plan, firstOf };
+  return { plan, workload, firstOf };
 }
 
 test('the size of a plan does not depend on the number or the size of its operations', () => {
@@ -27,8 +27,18 @@ test('the size of a plan does not depend on the number or the size of its operat
   expect(formatPlan(plan, null).length).toBeLessThan(2000);
 });
 
-test('a stored plan gives the operations that plans of version 3 have always given', () => {
+test('ids are unique, and their remainders do not depend on the client', () => {
+  const { plan, workload } = planned({}, { concurrency: 5 });
+  const ids = plan.clients.map((client) =>
+    Array.from(operationsOf(plan, client, workload), ({ value: [id] }) => id),
+  );
+  expect(new Set(ids.flat()).size).toBe(ids.flat().length);
+  for (const own of ids) expect(new Set(own.map((id) => id % 10)).size).toBe(10);
+});
+
+test('a stored plan without `mixesIds` gives the operations that it has always given', () => {
   const { plan, firstOf } = planned();
+  for (const { generated } of plan.clients) delete generated.mixesIds;
   const stored = parsePlan(formatPlan(plan, null), 'plan.json');
   expect(firstOf(stored.clients[1], stored)).toEqual([
     { id: 'c1-0', after: 22, f: 'generate', value: [2, 120] },

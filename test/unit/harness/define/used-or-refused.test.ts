@@ -105,10 +105,14 @@ describe('an operation that returns nothing', () => {
     ['get', MODULE, LOST],
     ['get', {}, LOST],
     ['put', MODULE, PASSED],
-    ['deposit', {}, PASSED],
-    ['lookUp', MODULE, /^Undecided: .*lookUp of the module never returned anything/],
+    ['lookUp', {}, /^Undecided: .*lookUp never returned anything/],
+    ['lookUp', MODULE, /^Undecided: .*lookUp never returned anything/],
   ])('is called %s, in the system %j', async (f, system, sentence) => {
     expect(await sentenceOf({ operations: { [f]() {} }, check }, system)).toMatch(sentence);
+  });
+
+  test('is a write if `reads` does not list it', async () => {
+    expect(await sentenceOf({ operations: { deposit() {} }, reads: [], check }, {})).toMatch(PASSED);
   });
 
   test('is a read if it returns something at other times', async () => {

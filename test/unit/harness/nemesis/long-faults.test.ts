@@ -149,7 +149,11 @@ test('some gaps last until clients succeed again', async () => {
     { recoveryMs: 8000, failoverMs: 5000 },
     { nemesis },
   );
-  expect(result.reasons).toEqual([]);
+  expect(result.verdict, result.sentence).toBe('pass');
+  expect(result.reasons).toEqual([
+    expect.stringMatching(/^the data was watched for \d+ s after the last operation/),
+    expect.stringMatching(/^two leaders at the same time were not checked/),
+  ]);
   const waiting = result.faults.filter(({ id }) =>
     plan.faults.some((one) => one.id === id && one.servingWithinMs),
   );
