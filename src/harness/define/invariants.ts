@@ -10,7 +10,7 @@ import { refuseUnknownMembers } from './required-members.ts';
 
 /** One entry of `invariants`. It has one of the three queries, which runs in a read-only session of PostgreSQL. */
 export interface InvariantDefinition {
-  /** A query that must never return a row. Umpire runs it twice a second. */
+  /** A query that must never return a row. Umpire runs it about twice a second, just after a write. */
   readonly alwaysEmpty?: string;
   /** A query that must return no row once the faults have ended and the system has settled. */
   readonly eventuallyEmpty?: string;
