@@ -10,6 +10,7 @@ import { jsonText } from '../../checker/history/values.ts';
 import { field, textField } from '../../checker/report.ts';
 import type { KnownError } from '../interfaces/client-driver.ts';
 import type { ServerError } from '../interfaces/workload.ts';
+import { noteSecrets } from '../support/secrets.ts';
 import { NotConnectedError, RECONNECT_MS } from '../world/real/library-client.ts';
 import { exchange, type HttpResponse } from './http-exchange.ts';
 import { HttpSession } from './http-session.ts';
@@ -76,6 +77,7 @@ const RETRY_MS = [5, 200] as const;
 const TWICE_PER_MILLE = 250;
 const REASON_MAX = 160;
 const SETUP_TIMEOUT_MS = 30_000;
+const CREDENTIAL_HEADER = /authorization|token|secret|api-?key/i;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 const CONFLICT = 409;
@@ -258,6 +260,8 @@ export class NodeHttpClient implements HttpClient {
   async #exchange(url: string, request: HttpRequest, patienceMs?: number): Promise<HttpResponse> {
     const { session, connectMs = 0 } = this.#scope;
     const { path, body } = request;
+    for (const [name, value] of Object.entries(request.headers ?? {}))
+      if (CREDENTIAL_HEADER.test(name)) noteSecrets({ token: value }, 'run');
     const signal = patienceMs === undefined ? undefined : AbortSignal.timeout(patienceMs);
     for (let waitedMs = RECONNECT_MS; ; waitedMs += RECONNECT_MS) {
       const cookie = session.cookiesFor(path);

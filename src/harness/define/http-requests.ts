@@ -6,6 +6,7 @@ import { type ClassifyError, speaksHttp } from '../interfaces/client-driver.ts';
 import type { System } from '../interfaces/system.ts';
 import type { OperationContext } from '../interfaces/workload.ts';
 import { HarnessError } from '../support/harness-error.ts';
+import { noteCredentials, noteSecrets } from '../support/secrets.ts';
 import { checkArgument, RULES, type Rule } from '../world/programs/script-arguments.ts';
 import type { Draft } from './drawn-operations.ts';
 import {
@@ -130,6 +131,12 @@ function redirectsTo({ path }: HttpRequest, response: HttpResponse): boolean {
   return folderOf(location).startsWith(folderOf(path));
 }
 
+function noteLogin({ path, body, headers }: HttpRequest): void {
+  noteCredentials({ body, headers });
+  const form = typeof body === 'string' ? body : '';
+  noteSecrets({ login: `?${path.split('?')[1] ?? ''}&${form}` }, 'run');
+}
+
 /** `value` is the number of the client. */
 function loginOf(
   steps: readonly LoginDefinition[],
@@ -140,10 +147,15 @@ function loginOf(
     async run(anonymous) {
       for (const step of steps) {
         try {
-          const response = await anonymous.request(requestOf(step, { value }));
+          const request = requestOf(step, { value });
+          noteLogin(request);
+          const response = await anonymous.request(request);
+          noteCredentials(response.body);
           const token = (step.token ?? usualToken)(response);
           if (typeof token === 'string') session.credentials = { authorization: `Bearer ${token}` };
           else session.credentials = token ?? session.credentials;
+          for (const text of Object.values(session.credentials))
+            noteSecrets({ token: text }, 'run');
         } catch (error) {
           const cause = error instanceof HttpError ? error : (error as Error).cause;
           if (step === steps.at(-1) || !(cause instanceof HttpError)) throw error;

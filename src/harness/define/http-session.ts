@@ -1,6 +1,7 @@
 /** The state of one user of a web application: the cookies and the login. It outlasts the user's connections. */
 
 import { Cookie, CookieJar } from 'tough-cookie';
+import { noteSecrets } from '../support/secrets.ts';
 
 /** A test uses neither the domain nor the HTTPS of production, so all nodes count as this one secure site. */
 const SITE = 'https://app.example.com';
@@ -48,6 +49,7 @@ export class HttpSession {
     for (const line of headers.getSetCookie()) {
       const cookie = Cookie.parse(line, { loose: true });
       if (cookie === undefined) continue;
+      noteSecrets({ [cookie.key]: cookie.value }, 'run');
       cookie.domain = null;
       // The library counts `Max-Age` from the last use of a cookie, but a browser counts it from the response.
       if (cookie.maxAge !== null) {

@@ -6,7 +6,7 @@ import { unescape as percentDecoded } from 'node:querystring';
 export const SECRET_LENGTH_MIN = 6;
 
 const SECRET_NAME =
-  /secret|passw|credential|(key|token|pass|pwd|passphrase|salt|auth|authorization|signature)s?$/i;
+  /secret|passw|credential|(key|token|pass|pwd|passphrase|salt|auth|authorization|signature|session(id)?|sid)s?$/i;
 /** Numbers that may be limits, and the usual passwords of examples, which are also words of every log. */
 const ORDINARY_VALUE =
   /^(\d{1,7}|secret|password|postgres|postgresql|example|testing|default|(dis|en)abled|required|umpire)$/i;
@@ -14,6 +14,7 @@ const ORDINARY_VALUE =
 const HARMLESS_PIECE = /^([A-Z]?[a-z]{1,20}([A-Z][a-z]{2,20})*\d{0,4}|[A-Z]{1,20}|\d+|.{0,7})$/;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/@]+)@/g;
 const QUERY_PARAMETER = /[?&;]([\w-]+)=([^\s&;"]+)/g;
+const JSON_PROPERTY = /"([\w-]+)": ?"([^"\\]+)"/g;
 const ABSOLUTE_PATH = /^(\/[\w.@ -]+)+\/?(:|$)|^[A-Z]:\\/;
 
 export const isSecretName = (name: string): boolean =>
@@ -27,8 +28,8 @@ export function secretsIn(name: string, value: string): string[] {
       password,
       percentDecoded(password),
     ]).flat(),
-    ...Array.from(value.matchAll(QUERY_PARAMETER), ([, key = '', text = '']) =>
-      isSecretName(key) ? text : '',
+    ...[...value.matchAll(QUERY_PARAMETER), ...value.matchAll(JSON_PROPERTY)].map(
+      ([, key = '', text = '']) => (isSecretName(key) ? text : ''),
     ),
   ];
   return [...named, ...randomTextsIn(value)].filter(
@@ -39,7 +40,7 @@ export function secretsIn(name: string, value: string): string[] {
 /** An address or a list is split, so that its hosts and ports stay readable. */
 function randomTextsIn(value: string): string[] {
   if (ABSOLUTE_PATH.test(value)) return [];
-  const isCompound = /:\/\/|[\s,"]/.test(value);
+  const isCompound = /:\/\/|^\?|[\s,"]/.test(value);
   const parts = isCompound ? value.split(/[^\w+%-]+/) : [value];
   return parts.filter((part) =>
     part.split(/[^A-Za-z\d]+/).some((piece) => !HARMLESS_PIECE.test(piece)),

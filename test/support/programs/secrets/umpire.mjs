@@ -17,6 +17,7 @@ export const workload = defineWorkload(system, {
   name: 'pay',
   pauseMs: 200,
   draw: (_, id) => ({ f: 'pay', value: { id, key: PAYMENT_KEY } }),
+  login: { path: '/login', body: (user) => ({ user, password: `open-sesame-${user}` }) },
   requests: { pay: { path: '/pay', body: (value) => value } },
   check(operations) {
     for (const { completion } of operations)
