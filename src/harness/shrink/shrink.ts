@@ -49,8 +49,10 @@ function ownWordsOf(result: RunResult): readonly string[] {
   if (cause === undefined) return [];
   const { anomaly, message } = cause;
   const isAssertion = /^(assertion-failed$|broken-)/.test(anomaly?.kind ?? 'assertion-failed');
-  const isCrash = cause.property === property('Crash');
-  const text = isAssertion ? message : (isCrash && /Error\b.*/.exec(message)?.[0]) || '';
+  const quotesError =
+    cause.property === property('Crash') || cause.property === property('Server error');
+  const error = quotesError ? /Error\b.*/i.exec(message)?.[0] : undefined;
+  const text = isAssertion ? message : (error ?? '');
   const words = text.toLowerCase().match(/[\p{L}\d_]+/gu) ?? [];
   return words.filter((word) => !/\d/.test(word)).map((word) => word.replace(/s$/, ''));
 }
