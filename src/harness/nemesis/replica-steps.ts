@@ -69,6 +69,7 @@ export function failoverSteps({ name, service, world }: Scene): FaultSteps {
     timeoutMs: SERVICE_START_MS,
     *start() {
       isActive = true;
+      if (steps.isMissed === true) return;
       const why = whyNoStandby(name, service);
       if (why !== undefined) return miss(why);
       try {
@@ -78,7 +79,6 @@ export function failoverSteps({ name, service, world }: Scene): FaultSteps {
       }
       failover = required(service.failover, 'the failover');
       const done = yield* failover.start(world.nowNs());
-      if (steps.isMissed === true) return;
       if (done === undefined) miss(`${name} had no session that the fault could affect`);
       else steps.evidence = `${name} ${done}`;
     },

@@ -1,7 +1,16 @@
 /** A database on this host, with its replicas, its standby and its pooler, as one service. A world supplies only the servers, the addresses and the links. */
 
 import { counted } from '../../base/counted.ts';
-import { now, perform, race, sleep, type Task, type Timers, untilDone } from '../../base/task.ts';
+import {
+  now,
+  perform,
+  race,
+  sleep,
+  type Task,
+  type Timers,
+  until,
+  untilDone,
+} from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { WriteWatch } from '../../harness/interfaces/breaks.ts';
 import type { Done } from '../../harness/interfaces/primitives.ts';
@@ -129,7 +138,7 @@ export function* startCluster(
           return standbys;
         },
         leadNodesTo,
-        entrance: () => links.linkOf(1),
+        entrance: () => until((done) => links.users(([node = 1]) => done(links.linkOf(node)))),
       },
       replication,
     );

@@ -12,8 +12,8 @@ export interface FailoverSite extends Timers {
   standbys(): Task<ReplicaSet>;
   /** New connections of the nodes go to this server. */
   leadNodesTo(server: Server): void;
-  /** The address that a node uses. */
-  entrance(): HostAndPort;
+  /** The address of a node that uses the service. A question through another link would make that link look used. */
+  entrance(): Task<HostAndPort>;
 }
 
 /** How long the nodes get to reconnect before the roles change back. */
@@ -76,7 +76,7 @@ export class StandbyFailover implements Failover {
   *isInEffect(): Task<boolean> {
     const { primary } = this.#set as ReplicaSet;
     const switched = this.#replication.holdWrites && this.#standby;
-    const { host, port } = switched ?? this.#site.entrance();
+    const { host, port } = switched ?? (yield* this.#site.entrance());
     const { role } = yield* operate(primary, (at) =>
       this.#replication.statusOf({ ...at, host, port }),
     );
