@@ -174,7 +174,7 @@ export class ActiveFault implements BegunFault {
   }
 
   *#verifyAndHold(effect: FaultEffect, chosen: Chosen): Task {
-    yield* this.#verify(effect);
+    yield* this.#verify(effect, chosen);
     const { world, recorder } = this.#context;
     const { verified } = this.record;
     while (
@@ -187,7 +187,7 @@ export class ActiveFault implements BegunFault {
   }
 
   /** Records whether the fault is verified, has missed its victims, or neither. It is held in each case, so later faults keep their times. */
-  *#verify({ injections, expectations: all, strobe }: FaultEffect): Task {
+  *#verify({ injections, expectations: all, strobe }: FaultEffect, { lackedRole }: Chosen): Task {
     const { world, word, supervisor } = this.#context;
     const steps = this.#steps;
     const expectations = all.filter(
@@ -215,6 +215,8 @@ export class ActiveFault implements BegunFault {
     else if (expectations.length === 0 && all.length > 0)
       this.#miss(whyUnmet(world, injections) ?? '');
     else if (steps?.isMissed === true) this.#miss(shown.join(', '));
+    else if (lackedRole !== undefined)
+      this.#miss(`no ${word} was a ${lackedRole}, so it took another ${word}`);
     else {
       this.record.evidence = shown.join(', ');
       this.record.verified = this.#note('verified', { evidence: this.record.evidence });

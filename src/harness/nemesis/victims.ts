@@ -27,6 +27,8 @@ export interface Chosen {
   readonly victims: readonly number[];
   /** Present if the fault targets a leader, and has found one. */
   readonly led?: Led;
+  /** Present if a test's script has asked for this role, and the victim does not have it. */
+  readonly lackedRole?: string;
 }
 
 interface Cluster {
@@ -37,6 +39,8 @@ interface Cluster {
   readonly ledger: Ledger;
   /** The nodes that take faults. */
   readonly exposed: readonly number[];
+  /** True if the script of a test file has chosen the targets. */
+  readonly hasOwnTargets?: boolean;
   /** Fires when the workload is over. */
   readonly over: Signal;
 }
@@ -84,7 +88,7 @@ export class Victims {
     candidates: readonly number[],
     prng: Prng,
   ): Task<Chosen> {
-    const { world, over } = this.#cluster;
+    const { world, over, hasOwnTargets } = this.#cluster;
     const role = pick === 'primary' ? 'leader' : pick;
     const deadlineNs = world.nowNs() + FIND_ROLE_MS * 1e6;
     for (;;) {
@@ -101,7 +105,7 @@ export class Victims {
       const isLeaderless = responses.some(({ mode }) => mode === 'equal');
       if (isLeaderless && pick === 'primary') return { victims: candidates.slice(0, 1) };
       if (isLeaderless || world.nowNs() >= deadlineNs || over.hasFired)
-        return { victims: [prng.pick(candidates)] };
+        return { victims: [prng.pick(candidates)], ...(hasOwnTargets && { lackedRole: role }) };
       yield* sleep(world, FIND_RETRY_MS);
     }
   }
