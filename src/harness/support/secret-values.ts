@@ -6,7 +6,7 @@ import { unescape as percentDecoded } from 'node:querystring';
 export const SECRET_LENGTH_MIN = 6;
 
 const SECRET_NAME =
-  /secret|passw|credential|(key|token|pass|pwd|passphrase|salt|auth|authorization|signature|session(id)?|sid)s?$/i;
+  /secret|passw|credential|(key|token|pass|pwd|passphrase|salt|auth|authorization|signature|session(id)?)s?$/i;
 /** Numbers that may be limits, and the usual passwords of examples, which are also words of every log. */
 const ORDINARY_VALUE =
   /^(\d{1,7}|secret|password|postgres|postgresql|example|testing|default|(dis|en)abled|required|umpire)$/i;

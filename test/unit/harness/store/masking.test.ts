@@ -12,7 +12,7 @@ test.each([
   ['BROKER', 'amqp://app:open%20sesame@queue:5672', ['open%20sesame', 'open sesame']],
   ['HOOK', 'https://hooks.example/T01/a8Kq29xLm3Pz?token=letmein', ['letmein', 'a8Kq29xLm3Pz']],
   ['CONFIG', '{"user":"someone","password":"open-sesame"}', ['open-sesame']],
-  ['connect.sid', 'plain-words', ['plain-words']],
+  ['sessionid', 'plain-words', ['plain-words']],
   ['FIXED', '1', []],
   ['PORT', '30001', []],
   ['NODE_ENV', 'production', []],
