@@ -4,7 +4,6 @@
  */
 
 import type { Operation } from '../../checker/history.ts';
-import { placeOf } from '../judge/met-faults.ts';
 import { exampleOf, wordsOfMessage } from './mentions.ts';
 import type { TracedQuery } from './message-trace.ts';
 
@@ -59,7 +58,7 @@ export class QueryOwners {
   constructor(queries: readonly TracedQuery[], operations: readonly Operation[]) {
     this.#calls = operations.map((operation) => ({
       operation,
-      node: placeOf(operation).nodes[0],
+      node: operation.completion?.node ?? operation.invoke.node,
       from: operation.invoke.time,
       to: operation.completion?.time ?? Infinity,
     }));
