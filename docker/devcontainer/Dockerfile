@@ -6,7 +6,7 @@ FROM ${BASE_IMAGE}
 RUN apt-get update \
   && apt-get install -y --no-install-recommends \
     postgresql redis-server pgbouncer \
-    gcc libc6-dev libfaketime iproute2 nftables procps git ca-certificates \
+    gcc libc6-dev libfaketime iproute2 nftables strace procps git ca-certificates \
   && rm -rf /var/lib/apt/lists/*
 
 # The volume for node_modules takes its permissions from this folder.

@@ -2,9 +2,10 @@
 
 export type { ServiceFault } from '../harness/nemesis/service-faults.ts';
 export type { SimulatedServer } from '../systems/services/controls.ts';
+export type { MigrationTarget } from '../systems/services/migration-run.ts';
 export type { PoolerOption } from '../systems/services/pgbouncer.ts';
 export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
-export type { Migration, MigrationTarget } from '../systems/services/postgres-migration.ts';
+export type { Migration } from '../systems/services/postgres-migration.ts';
 export { type RedisOptions, redis } from '../systems/services/redis.ts';
 export {
   type CommonServiceOptions,

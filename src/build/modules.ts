@@ -47,6 +47,7 @@ export const moduleSources = (): Readonly<Record<string, string>> => ({
   'file-worker': 'src/jobs/test-file/file-worker.ts',
   'module-main': 'src/harness/world/module/module-main.ts',
   'node-worker': 'src/systems/maelstrom/node-worker.ts',
+  'own-code-main': 'src/jobs/test-file/own-code-main.ts',
   'spec-file-worker': 'src/cli/commands/spec/spec-file-worker.ts',
   'typescript-hooks': 'src/jobs/test-file/typescript-hooks.ts',
 });

@@ -48,6 +48,7 @@ export async function compare(
   context: JobContext,
 ): Promise<{ readonly systems: readonly ComparedSystem[]; readonly summary: Summary }> {
   const { contestants, fault, world, nodes, seed, timeLimitMs } = asked;
+  for (const { context } of contestants) await context.testbed.enter?.(world, []);
   await enterWorld(world);
   const plans = contestants.map(({ workload, stamp }): Plan => {
     return { ...comparisonPlan(workload, asked), ...stamp };

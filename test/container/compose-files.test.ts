@@ -2,7 +2,9 @@
 
 import { execFileSync } from 'node:child_process';
 import { randomInt, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { SERVICE_FAULTS } from '../../src/harness/nemesis/service-faults.ts';
@@ -57,6 +59,45 @@ const QUIET = '--nemesis none --concurrency 1';
 /** The log of CI shows only the beginning of a wrong output. */
 const verdictIn = (output) => /^\S+ [A-Z ]{4,} .*/m.exec(output)?.[0] ?? output;
 const logOf = (run, name = 'servers/1/server.log') => readFileSync(run.file(name), 'utf8');
+
+test('nodes and other services reach only the allowed port of the host', async () => {
+  // The mocks listen on the host's address in a network of this test.
+  const network = docker('network', 'create', `umpire-test-${randomUUID()}`).trim();
+  onTestFinished(() => void docker('network', 'rm', network));
+  const host = docker(
+    'network',
+    'inspect',
+    '-f',
+    '{{(index .IPAM.Config 0).Gateway}}',
+    network,
+  ).trim();
+  const reached: string[] = [];
+  const ports: number[] = [];
+  for (const name of ['allowed', 'other']) {
+    const mock = createServer(({ url }, response) => response.end(void reached.push(name + url)));
+    await once(mock.listen(0, host), 'listening');
+    onTestFinished(() => void mock.close());
+    ports.push(mock.address().port);
+  }
+  const { file } = project({
+    'umpire.mjs': TEST_FILE.replace('nodes:', `allowedAddresses: ['${host}:${ports[0]}'], nodes:`),
+    'call.mjs': `import http from 'node:http';
+      for (const port of [${ports}]) await fetch(\`http://${host}:\${port}/\${process.argv[2]}\`).catch(() => {});
+      if (process.argv[2] === 'node') ${SERVE};`,
+    'compose.yaml': `services:
+      job: { image: ${image}, command: [node, /call.mjs, job], volumes: ['./call.mjs:/call.mjs:ro'] }
+      n1:
+        image: ${image}
+        command: [node, /call.mjs, node]
+        volumes: ['./call.mjs:/call.mjs:ro']
+        expose: [8000]
+        depends_on: { job: { condition: service_completed_successfully } }`,
+  });
+  const { output } = await runStack(file, QUIET, SECOND);
+  expect(verdictIn(output)).toContain('PASS');
+  expect(reached).toEqual(['allowed/job', 'allowed/node']);
+  expect(output).toContain(`blocked connections to ${host}:${ports[1]}.`);
+});
 
 test('the broken assertion of another service is a violation', async () => {
   const { file } = project({

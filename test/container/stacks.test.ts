@@ -30,6 +30,7 @@ async function databaseImage(): Promise<string> {
         'bin/initdb',
         'bin/pg_dump',
         'bin/pg_dumpall',
+        'bin/pg_restore',
         'lib/plpgsql.so',
         'lib/dict_snowball.so',
       ].map((file) => `/usr/lib/postgresql/*/${file}`),

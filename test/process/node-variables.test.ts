@@ -14,10 +14,12 @@ const noting = (folder: string, who: string): string =>
 
 test('nodes, services and clients get only the harmless and the named variables', async () => {
   const folder = scratchFolder();
+  // The programs cannot change the project.
+  const notes = scratchFolder();
   const listen = `exec node -e "require('net').createServer().listen(process.argv[2], process.argv[1])" "$0" "$1"`;
   const answer = `while read line; do echo '{"type":"ok","value":1}'; done`;
   const sh = (who: string, rest: string): string =>
-    `'sh', '-c', ${JSON.stringify(`${noting(folder, who)}; ${rest}`)}`;
+    `'sh', '-c', ${JSON.stringify(`${noting(notes, who)}; ${rest}`)}`;
   writeFileSync(
     join(folder, 'umpire.mjs'),
     `import { defineSystem, defineWorkload } from 'umpire/harness';
@@ -36,7 +38,7 @@ test('nodes, services and clients get only the harmless and the named variables'
   const { exitCode, output } = await runUmpire(folder, line.split(' '), SHELL);
   expect(exitCode, output).toBe(0);
   for (const who of ['service', 'node', 'client'])
-    expect(readFileSync(join(folder, who), 'utf8'), who).toBe(',C,named,own\n');
+    expect(readFileSync(join(notes, who), 'utf8'), who).toBe(',C,named,own\n');
 });
 
 test("Maelstrom's nodes get only the harmless and the named variables", async () => {

@@ -16,6 +16,7 @@ export async function migrate(url) {
 }`;
 const TABLE = `CREATE SCHEMA shop;
 CREATE TABLE shop.pets (name TEXT, born TIMESTAMPTZ DEFAULT now());
+CREATE TABLE shop.applied AS SELECT gen_random_uuid();
 INSERT INTO shop.pets SELECT 'é' || n FROM generate_series(1, 500) n;
 ALTER DATABASE postgres SET search_path = shop;`;
 const COUNT_PETS = `import pg from 'pg';
@@ -54,30 +55,70 @@ function project(service, app, expected, more = '') {
   const argv = ['test', 'umpire.mjs', ...QUICK, '--out', 'results', '--world'];
   return {
     write,
-    run: async (...more) => (await runUmpire(folder, [...argv, ...more])).output,
+    read: (name) => readFileSync(join(folder, name), 'utf8'),
+    run: async (world, variables) => (await runUmpire(folder, [...argv, world], variables)).output,
     traceHash: () => new RunDirectory(join(folder, 'results/latest')).readResult().traceHash,
     migrations: () => readFileSync(join(outer, 'count')).length,
   };
 }
 
-test('a command runs once for all runs and worlds, and again after a file has changed', async () => {
+test('a command runs again only after something that it has read has changed', async () => {
   const service = `postgres({ migrate: 'node run.mjs', schema: "INSERT INTO pets VALUES ('é')" })`;
-  const { run, write, traceHash, migrations } = project(service, COUNT_PETS, 501);
-  expect(await run('simulation')).toContain('PASS');
-  const first = traceHash();
-  expect(await run('simulation')).toContain('PASS');
-  expect(traceHash()).toBe(first);
+  const { run, write, read, migrations } = project(service, COUNT_PETS, 501);
+  expect(await run('process')).toContain('PASS');
+  write('notes.txt', 'The migration does not read this file.');
+  write('umpire.mjs', `${read('umpire.mjs')}\n// edited`);
   expect(await run('process')).toContain('PASS');
   expect(migrations()).toBe(1);
 
-  write('notes.txt', 'The rows get other times, but the dump stays.');
-  expect(await run('simulation')).toContain('PASS');
-  expect([migrations(), traceHash()]).toEqual([2, first]);
-
   write('store/1.sql', TABLE.replace('500', '400'));
-  expect(await run('simulation')).toMatch(/VIOLATION.*401/s);
-  expect(migrations()).toBe(3);
+  expect(await run('process')).toMatch(/VIOLATION.*401/s);
+  expect(migrations()).toBe(2);
 }, 180_000);
+
+test('with `migrateInputs`, only those files count, and the nodes get the files that it has generated', async () => {
+  const service = `postgres({ migrate: 'node run.mjs && cp store/1.sql generated.sql', migrateInputs: ['store'] })`;
+  const app = `import { readFileSync } from 'node:fs';
+  export const read = () => readFileSync(new URL('generated.sql', import.meta.url), 'utf8');`;
+  const { run, write, read, migrations } = project(service, app, TABLE);
+  expect(await run('simulation')).toContain('PASS');
+  write('run.mjs', `${read('run.mjs')}\n// edited`);
+  expect(await run('simulation')).toContain('PASS');
+  expect(migrations()).toBe(1);
+  expect(JSON.parse(read('results/latest/result.json')).verdict).toBe('pass');
+  expect(() => read('generated.sql')).toThrow('ENOENT');
+  write('store/2.sql', '');
+  expect(await run('simulation')).toContain('PASS');
+  expect(migrations()).toBe(2);
+  expect(await run('process')).toContain('PASS');
+}, 180_000);
+
+test('a simulation shares its clock with the migration, and repeats with an empty cache', async () => {
+  const app = COUNT_PETS.replace('WHERE', "WHERE now() - born BETWEEN '0' AND '1 minute' AND");
+  const { run, traceHash, migrations } = project("postgres({ migrate: 'node run.mjs' })", app, 500);
+  expect(await run('simulation')).toContain('PASS');
+  const first = traceHash();
+  // Another variable makes the cache miss, as another machine does.
+  expect(await run('simulation', { VIRTUAL_ENV: '/nonexistent' })).toContain('PASS');
+  expect([migrations(), traceHash()]).toEqual([2, first]);
+}, 180_000);
+
+test('the result has the settings and the grants that pg_dumpall leaves out', async () => {
+  const app = `${COUNT_PETS.split('export const read')[0]}
+  export const read = async () => (await pool.query(\`SELECT concat_ws(' ', current_setting('work_mem'),
+    current_setting('lock_timeout'), has_database_privilege('ann', 'postgres', 'CREATE'), count(*)) AS text FROM pets\`)).rows[0].text;`;
+  const system = `psql -c "ALTER SYSTEM SET work_mem = 7168"`;
+  const { run, write } = project(
+    `postgres({ migrate: 'node run.mjs && ${system}' })`,
+    app,
+    '7MB 9s t 500',
+  );
+  write(
+    'store/1.sql',
+    `${TABLE} ALTER ROLE ALL SET lock_timeout = 9000; CREATE ROLE ann; GRANT CREATE ON DATABASE postgres TO ann`,
+  );
+  expect(await run('simulation')).toContain('PASS');
+}, 90_000);
 
 test('a command gets the variables of the nodes, with the temporary server', async () => {
   const service = `postgres({ migrate: 'DATABASE_URL=$OWN_URL node run.mjs && test $CACHE_PORT = 0' }), cache: redis()`;

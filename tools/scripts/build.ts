@@ -52,6 +52,7 @@ const programs = [
   'src/harness/world/container/agent.ts',
   'src/harness/world/container/watchdog-main.ts',
   'src/harness/world/fuse/disk-main.ts',
+  'src/harness/world/isolation/listeners-main.ts',
   'src/harness/world/namespace/interceptor-main.ts',
 ];
 

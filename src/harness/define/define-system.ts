@@ -35,6 +35,7 @@ import { noteSecrets } from '../support/secrets.ts';
 import { outside } from '../world/programs/guest.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
+import { allowedAddressesOf } from './allowed-addresses.ts';
 import type { FaultsOf, ModuleClient, Observed, TypedModule } from './checked-names.ts';
 import { type ClientCommand, ClientProcess, type CommandClient } from './command-client.ts';
 import { withoutCommand } from './command-nodes.ts';
@@ -110,6 +111,11 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
    * injects faults into them too. The last argument of `program` and `open` has each service's address under the same name.
    */
   readonly uses?: { readonly [Name in keyof Uses]: UsedService<Uses[Name]> };
+  /**
+   * Addresses outside the test to which the nodes, services, clients and migrations may connect, as `host:port` or as the path of a Unix
+   * socket. Umpire blocks all others, including the services on this host's loopback address. Default: none.
+   */
+  readonly allowedAddresses?: readonly string[];
   /** Reports a violation if `role` ever shows two leaders at the same time. Default: true if the system has `uses` and `role`. */
   readonly singleLeader?: boolean;
   /**
@@ -257,6 +263,7 @@ const members = {
   image: true,
   faults: true,
   uses: true,
+  allowedAddresses: true,
   singleLeader: true,
   mayCrash: true,
   role: true,
@@ -435,7 +442,8 @@ function definedNodes<Client, Port extends string, Uses>(
       ? { kind: 'unreadable', why: 'the system has no `clock` to verify it by' }
       : { kind: 'asked', read: (address) => readClock(nodeOf(address)) };
   const crashes: CrashPolicy = definition.mayCrash === true ? 'allowed' : 'reported';
-  const common = { clock, crashes, ...(disk && { disk }) };
+  const allowedAddresses = allowedAddressesOf(name, definition.allowedAddresses ?? []);
+  const common = { clock, crashes, allowedAddresses, ...(disk && { disk }) };
   const program: MakeNodeProgram = (self, all, _, start = { count: 1, variant: undefined }) => {
     const made = definition.program(nodeOf(self), nodesOf(all), withAccess<Uses>(start, self));
     refuseUnknownMembers(`the program of ${name}`, made, programMembers);

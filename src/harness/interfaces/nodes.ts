@@ -8,6 +8,7 @@ import type { ClusterSpec, Plan } from '../plan/plan.ts';
 import type { ComposeDatabase } from './compose-database.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
+import type { AllowedAddresses } from './sandbox.ts';
 import type { DrivenWorld, ServerFiles } from './world.ts';
 
 export type Nodes =
@@ -20,6 +21,8 @@ interface AnyNodes {
   readonly clock: NodeClock;
   /** Present if a node that exits by itself is restarted. */
   readonly crashes?: CrashPolicy;
+  /** The only addresses outside the test to which the nodes and the other programs of a test file can connect. */
+  readonly allowedAddresses?: AllowedAddresses;
   /** Makes the world that simulates the nodes, instead of the simulation of cores. That world adds its messages to `recorder`. */
   readonly simulate?: (plan: Plan, recorder?: MessageRecorder) => DrivenWorld;
 }

@@ -1,6 +1,7 @@
 /** A service that the nodes of a system depend on, such as a coordinator. A world starts it before the nodes. */
 
 import type { FaultKind } from './fault-kind.ts';
+import type { PreparationSandbox } from './sandbox.ts';
 import type { ServiceStarter } from './used-services.ts';
 import type { WorldName } from './world.ts';
 
@@ -20,6 +21,8 @@ export interface UsedService<Access = unknown, Controls = unknown>
    * the main thread as `known`.
    */
   prepare?(place: PreparationPlace, known?: string): Promise<string>;
+  /** Calls the function of the test file that `prepare` needs, in a process of its own. See `ownCodeCommand`. */
+  runOwnCode?(argument: string): Promise<void>;
 }
 
 export interface PreparationPlace {
@@ -27,6 +30,12 @@ export interface PreparationPlace {
   readonly folder: string;
   /** Identifies the service. */
   readonly name: string;
+  /** True if the runs begin at the simulation's time instead of the real time. */
+  readonly isSimulated: boolean;
+  /** Opens the sandbox of the command, at the first call. */
+  sandbox(): Promise<PreparationSandbox>;
+  /** A command that loads the test file, and passes `argument` to `runOwnCode` of this service. */
+  ownCodeCommand(argument: string): readonly string[];
   /** Returns the environment of a node that has this access to the service. Its other services are at `NO_SERVICE`. */
   variablesWith(access: object): Readonly<Record<string, string>>;
 }

@@ -12,6 +12,7 @@ import { fullMessageOf } from '../support/harness-error.ts';
 import type { QueryResult } from './invariant.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
+import type { Sandbox } from './sandbox.ts';
 import type { MovableAddress, ServiceProgram, SteppedProgram } from './service-program.ts';
 
 /**
@@ -97,6 +98,9 @@ export interface ServiceRun {
   print(line: string, name?: string): void;
   /** When the service stops, it leaves its data below this folder. */
   readonly keptIn?: string | undefined;
+  readonly sandbox?: Sandbox | undefined;
+  /** Adds a sentence about blocked or possible connections to the verdict. */
+  readonly noteNetwork?: (text: string) => void;
   nowUs(): number;
   isOver(): boolean;
 }
@@ -122,6 +126,7 @@ export class UsedServices {
   #print: ServiceRun['print'] | undefined;
   #keptIn: string | undefined;
   #lastEnds: readonly ServiceEnd[] | undefined;
+  readonly #notes = new Set<string>();
 
   async start(
     uses: Starters,
@@ -231,9 +236,18 @@ export class UsedServices {
     for (const service of this.#running.values()) service.abandon?.(node);
   }
 
+  /** Adds a sentence to any verdict, about services that are not part of the test. */
+  note(text: string): void {
+    this.#notes.add(text);
+  }
+
   /** The services that have ended by themselves, and the notes of the others. */
   ends(): readonly ServiceEnd[] {
-    if (this.#lastEnds !== undefined) return this.#lastEnds;
+    const notes = Array.from(this.#notes, (text): ServiceEnd => ({ state: 'obstacle', text }));
+    return [...(this.#lastEnds ?? this.#ownEnds()), ...notes];
+  }
+
+  #ownEnds(): readonly ServiceEnd[] {
     return [...this.#running].flatMap(([name, service]): ServiceEnd[] => {
       const failure = service.failure();
       if (failure !== undefined)
@@ -250,7 +264,7 @@ export class UsedServices {
   /** Call it before the nodes are killed at the end of the run, because a service may end with them. */
   async leave(): Promise<void> {
     await allEnded(Array.from(this.#running.values(), async (service) => await service.leave?.()));
-    this.#lastEnds = this.ends();
+    this.#lastEnds ??= this.#ownEnds();
   }
 
   async stop(): Promise<void> {

@@ -24,6 +24,7 @@ const PACKAGES = {
   'a C compiler': { apt: 'gcc libc6-dev', dnf: 'gcc glibc-devel' },
   libfaketime: { apt: 'faketime', dnf: 'libfaketime' },
   nftables: { apt: 'nftables', dnf: 'nftables' },
+  strace: { apt: 'strace', dnf: 'strace' },
   iptables: { apt: 'iptables', dnf: 'iptables-nft' },
   iproute2: { apt: 'iproute2', dnf: 'iproute iproute-tc' },
   'util-linux and iproute2': { apt: 'util-linux iproute2', dnf: 'util-linux iproute iproute-tc' },

@@ -48,13 +48,28 @@ export function keptFile(
   return path;
 }
 
-/** Removes the results with this name, apart from the `count` that were changed last. */
-export function removeOldest(name: string, count: number): void {
+function newestFirst(name: string): { path: string; timeMs: number; size: number }[] {
   const folder = keptFolder();
-  const files = readdirSync(folder)
+  return readdirSync(folder)
     .filter((one) => one.startsWith(`${name}-`))
     .map((one) => join(folder, one))
-    .map((path) => ({ path, timeMs: lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .map((path) => {
+      const { mtimeMs = 0, size = 0 } = lstatSync(path, { throwIfNoEntry: false }) ?? {};
+      return { path, timeMs: mtimeMs, size };
+    })
     .sort((one, other) => other.timeMs - one.timeMs);
-  for (const { path } of files.slice(count)) rmSync(path, { force: true });
+}
+
+/** Removes the results with this name, apart from the `count` that were changed last. */
+export function removeOldest(name: string, count: number): void {
+  for (const { path } of newestFirst(name).slice(count)) rmSync(path, { force: true });
+}
+
+/** Removes the oldest results with this name, until the others fit into `maxBytes`. */
+export function limitBytes(name: string, maxBytes: number): void {
+  let bytes = 0;
+  for (const { path, size } of newestFirst(name)) {
+    bytes += size;
+    if (bytes > maxBytes) rmSync(path, { force: true });
+  }
 }

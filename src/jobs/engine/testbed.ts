@@ -4,9 +4,10 @@ import { pathToFileURL } from 'node:url';
 import type { RunResult } from '../../harness/interfaces/result.ts';
 import type { SystemTraits } from '../../harness/interfaces/traits.ts';
 import type { World, WorldName } from '../../harness/interfaces/world.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
+import type { Plan, RunningCluster } from '../../harness/plan/plan.ts';
 import type { Recording } from '../../harness/recording/recording.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
+import { enterWorld } from '../../harness/world/namespace/enter.ts';
 import type { Engine } from './engine.ts';
 
 export type RealWorldName = Exclude<WorldName, 'simulation'>;
@@ -35,6 +36,8 @@ export interface Traits extends SystemTraits {
 
 export interface Testbed<E extends Engine = Engine> {
   readonly traits?: Traits | undefined;
+  /** Isolates the programs of a user. It may run the command line again, as `enterWorld` does. The command writes only below `outputs`. */
+  enter?(world: WorldName, outputs: readonly string[]): Promise<void>;
   /** The path of a module for `WorkerPool` that serves the engine, with these known bugs in it. */
   engineFile(zoo: readonly string[]): Promise<string>;
   importEngine(zoo: readonly string[]): Promise<E>;
@@ -50,6 +53,17 @@ export interface Testbed<E extends Engine = Engine> {
   programWorld?(plan: Plan): Promise<World>;
   /** The reason why this host cannot run containers; undefined if it can. */
   whyNoContainers(say: (text: string, isWarning?: boolean) => void): Promise<string | undefined>;
+}
+
+/** A command calls this as soon as it knows its world, before it starts or stores anything. */
+export async function enterWorldOf(
+  testbed: Testbed,
+  world: WorldName,
+  outputs: readonly string[],
+  running?: RunningCluster,
+): Promise<void> {
+  await testbed.enter?.(world, outputs);
+  await enterWorld(world, running);
 }
 
 /** Opens the testbed for the stored plans of one kind of system. */

@@ -7,10 +7,10 @@ import { ExitCode } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
-import { enterWorld } from '../../harness/world/namespace/enter.ts';
 import { Meter } from '../engine/meter.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { Testbed } from '../engine/testbed.ts';
+import { enterWorldOf } from '../engine/testbed.ts';
 import { checkFaults, isSingleRun, planRun, type RunRequest } from '../plans/plan-run.ts';
 import { seriesOf, tasksOf } from '../plans/series.ts';
 import { carryOut } from '../runs/carry-out.ts';
@@ -67,7 +67,7 @@ export async function runJob(job: Job, given: JobHost): Promise<Summary> {
   const { request, world } = job;
   const context = withTestbed(given, job.testbed);
   if (job.work === undefined) checkTwice(job);
-  await enterWorld(world, request.running);
+  await enterWorldOf(job.testbed, world, [context.out], request.running);
   await checkFaults(request, world, context);
   if (job.work === undefined) {
     if (isSingleRun(request)) return await runOnce(job, context);

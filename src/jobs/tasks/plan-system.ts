@@ -1,12 +1,13 @@
 /** The one way from a stored plan to its system. */
 
+import { statSync } from 'node:fs';
 import type { Runnable } from '../../harness/interfaces/runnable.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { checkRunnable } from '../../harness/run/plan-mistakes.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
-import { enterWorld } from '../../harness/world/namespace/enter.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
+import { enterWorldOf } from '../engine/testbed.ts';
 import { requireInjectable } from '../plans/plan-run.ts';
 import { type JobContext, type JobHost, withTestbed } from './job-context.ts';
 
@@ -38,10 +39,11 @@ export async function systemOf(
 
 /** As `systemOf`, for a plan that will run. Rejects before any node starts if the plan has a mistake, or cannot run there. */
 export async function prepareToRun(...args: Parameters<typeof systemOf>): Promise<PlanSystem> {
-  const [{ plan }] = args;
+  const [{ plan, path }] = args;
   const found = await systemOf(...args);
   const { context, workload, world } = found;
-  await enterWorld(world, plan.running);
+  const isRun = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+  await enterWorldOf(context.testbed, world, [context.out, ...(isRun ? [path] : [])], plan.running);
   checkRunnable(plan, workload);
   await requireInjectable(plan, world, context);
   return found;

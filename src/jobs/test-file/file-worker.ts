@@ -22,7 +22,10 @@ export async function serve(source: Source): Promise<void> {
 
 async function fileEngine({ file, prepared }: Source): Promise<Engine> {
   const { workloads } = await loadSystemFile(file);
-  await prepareServices(file, workloads.values(), prepared);
+  const sandbox = (): never => {
+    throw new Error('the test file has other services in a worker than in the main thread');
+  };
+  await prepareServices(file, workloads.values(), { isSimulated: true, sandbox }, prepared);
   const aliases = new Map<string, string | object>();
   const { exports } = typeScriptHooks();
   for (const { specifier } of exportedModules()) {

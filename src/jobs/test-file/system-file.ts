@@ -23,7 +23,7 @@ import { type Engine, makeEngine } from '../engine/engine.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
 import { UsageError } from '../summary/errors.ts';
-import { type Prepared, prepareServices } from './prepare-services.ts';
+import { Preparation } from './preparation.ts';
 import { importUserFile, typeScriptLauncher, workerModule } from './user-modules.ts';
 
 export interface SystemFile {
@@ -187,12 +187,9 @@ function isWorkload(value: unknown): value is Workload {
 export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'workloads'>): Testbed {
   const engine: Engine = makeEngine(workloads);
   const folder = dirname(resolve(path));
-  let preparing: Promise<Prepared> | undefined;
-  const prepareOnce = (): Promise<Prepared> => {
-    preparing ??= prepareServices(path, workloads.values());
-    return preparing;
-  };
+  const preparation = new Preparation(path, [...workloads.values()]);
   return {
+    enter: (world, outputs) => preparation.enter(world, outputs),
     traits: {
       ...[...workloads.values()].find(({ system }) => system.traits)?.system.traits,
       isOfUser: true,
@@ -201,7 +198,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
         faults.every(({ kind }) => faultKinds.get(kind)?.family === 'process'),
     },
     async engineFile() {
-      const prepared = await prepareOnce();
+      const prepared = await preparation.services('simulation');
       // Simulated programs run in UTC, and a worker cannot change its time zone.
       Object.assign(process.env, { TZ: 'UTC' });
       return workerModule({ file: resolve(path), prepared });
@@ -218,7 +215,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
       }
       replacements(simulatedModulesOf(system), folder);
       prepareModule(system, folder);
-      await prepareOnce();
+      await preparation.services('simulation');
       const world = new ProgramWorld({ plan, system, folder, loadSystem: async () => system });
       world.checkCommands();
       return world;
@@ -234,13 +231,14 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
         );
       }
       prepareModule(found.system, folder);
-      if (name !== 'running') await prepareOnce();
+      if (name !== 'running') await preparation.services(name);
       const options = {
         cluster,
         seed,
         system: found.system,
         folder,
         nodeCommand: typeScriptLauncher(),
+        sandbox: await preparation.sandboxFor(found.system, name),
       };
       if (name === 'container')
         return await (await import('./image-world.ts')).makeImageWorld(options, say);

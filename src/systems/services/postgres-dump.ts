@@ -6,14 +6,27 @@ import { Session, textOf } from './postgres-session.ts';
 const PIECE_BYTES = 3000;
 
 /**
- * The server runs the tools itself, so they have its version, also in an image. pg_dumpall leaves out the settings of the database
- * `postgres`.
+ * The server runs the tools itself, so they have its version, also in an image. pg_dumpall leaves out the properties of the databases
+ * that every server has.
  */
 const DUMP = `exec 2>dump.log
 export PGUSER=postgres PGPASSWORD="$UMPIRE_PASSWORD"
-pg_dumpall -E UTF8 -f dump.sql &&
-  pg_dump --schema-only --create -f own.sql &&
-  sed -nE '/^ALTER (ROLE .* IN )?DATABASE postgres SET /p' own.sql >>dump.sql`;
+pg_dumpall -E UTF8 -f dump.sql || exit
+for name in template1 postgres; do
+  pg_dump -E UTF8 --schema-only --create -Fc -f own.dump $name &&
+    pg_restore --create --list -f own.list own.dump &&
+    sed -nE '/^[0-9]+; [0-9]+ [0-9]+ (DATABASE PROPERTIES -|(ACL|COMMENT|SECURITY LABEL) - DATABASE) /p' own.list >properties.list &&
+    pg_restore --create --use-list properties.list -f own.sql own.dump &&
+    sed -E "/^CREATE DATABASE $name /d" own.sql >>dump.sql || exit
+done`;
+/** These return the statements for what no dump has: the results of ALTER ROLE ALL SET and of ALTER SYSTEM. */
+const UNDUMPED = [
+  `SELECT format('INSERT INTO pg_catalog.pg_db_role_setting VALUES (0, 0, %L);', setconfig)
+    FROM pg_db_role_setting WHERE setdatabase = 0 AND setrole = 0`,
+  `SELECT format('DO $$ DECLARE id oid := lo_from_bytea(0, %L); BEGIN PERFORM lo_export(id, %L), lo_unlink(id), pg_reload_conf(); END $$;',
+      pg_read_binary_file(name), name)
+    FROM (VALUES ('postgresql.auto.conf')) file (name) WHERE pg_read_file(name) ~ '(?n)^[^#]'`,
+];
 const OWN_ADDRESS =
   "SELECT format('export PGHOST=%s PGPORT=%s', host(inet_server_addr()), inet_server_port())";
 
@@ -45,6 +58,8 @@ export async function dumpOf(at: Login): Promise<string> {
       const bytes = `pg_read_binary_file('dump.sql', ${offset}, ${PIECE_BYTES})`;
       pieces.push(Buffer.from(await ask(`SELECT encode(${bytes}, 'base64')`), 'base64'));
     }
+    for (const sql of UNDUMPED)
+      pieces.push(Buffer.from(`${await ask(`SELECT coalesce((${sql}), '')`)}\n`));
     return withoutRandomParts(Buffer.concat(pieces).toString());
   } finally {
     session.close();

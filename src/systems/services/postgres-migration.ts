@@ -1,54 +1,65 @@
-/** Runs a project's own migration on a temporary server, and keeps a dump of the result in the user's cache. */
-import { spawn, spawnSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { copyFileSync, existsSync, utimesSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+/** Gets the database that a project's own migration creates, from the cache or by running the migration. */
+import { spawnSync } from 'node:child_process';
+import { lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { messageOf } from '../../base/thrown.ts';
-import { clusterFor } from '../../harness/interfaces/planner.ts';
+import { TRANSLATIONS } from '../../build/typescript-sources.ts';
+import { umpireVersion } from '../../build/umpire-version.ts';
+import { usualCacheFolder } from '../../build/user-cache.ts';
+import type { PreparationSandbox, ProgramStart } from '../../harness/interfaces/sandbox.ts';
 import { NO_SERVICE, type PreparationPlace } from '../../harness/interfaces/used-service.ts';
-import type { ServiceRun } from '../../harness/interfaces/used-services.ts';
-import { MessageRecorder } from '../../harness/messages/message-trace.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
-import { keptFile, keptPath, removeOldest } from '../../harness/support/kept-files.ts';
 import { inheritedVariables } from '../../harness/support/node-variables.ts';
+import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
+import { blockedNote, openNote } from '../../harness/world/real/network-notes.ts';
 import type { ServiceDescription } from './description.ts';
-import { dumpOf } from './postgres-dump.ts';
-import { projectDigest } from './project-digest.ts';
-import { startService } from './real-service.ts';
-
-/** The temporary server on which `migrate` runs. User and database are `postgres`. */
-export interface MigrationTarget {
-  readonly url: string;
-  readonly host: string;
-  readonly port: number;
-  readonly password: string;
-}
+import { cachedResult, cacheResult, type MigrationResult } from './migration-cache.ts';
+import { listedStates, observedStates } from './migration-inputs.ts';
+import { type MigrationTarget, runMigration } from './migration-run.ts';
+import { canObserve } from './observed-reads.ts';
 
 /** A line of shell, a program with its arguments, or an async function. */
 export type Migration = string | readonly string[] | ((target: MigrationTarget) => unknown);
 
-const KEPT_NAME = 'migration';
-/** Each change of a project adds a dump to the cache. */
-const MAX_KEPT = 100;
-const OUTPUT_CHARACTERS = 4000;
-/** A timestamp with an optional offset, or milliseconds since 1970. */
-const TIME = /\b(?:\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?(?:[+-]\d\d(?::\d\d)?)?|\d{13})/g;
-const HAS_EFFECT = /^CREATE (?!ROLE postgres;)/m;
+export interface MigrationTask {
+  readonly migration: Migration;
+  /** The option `migrateInputs`. */
+  readonly inputs: readonly string[] | undefined;
+  readonly place: PreparationPlace;
+  /** That of an empty server. */
+  readonly description: ServiceDescription;
+}
 
-async function runCommand(
-  command: string | readonly string[],
-  { folder, variablesWith }: PreparationPlace,
-  target: MigrationTarget,
-): Promise<void> {
+/** The real time is an input too. A migration may create this month's partition, or a token that expires. */
+const REAL_CLOCK_MS = 3_600_000;
+const MOST_NAMED_FILES = 5;
+/** These have another value in each command of Umpire. */
+const OWN_VARIABLE = /^UMPIRE_(SCRATCH|NETWORK|NAMESPACE)$/;
+/** Python and npm would write files that make the next migration see a change. */
+const WITHOUT_LEFTOVERS = {
+  PYTHONDONTWRITEBYTECODE: '1',
+  NODE_DISABLE_COMPILE_CACHE: '1',
+  npm_config_logs_dir: '/dev/null',
+  npm_config_update_notifier: 'false',
+};
+
+function startOf({ migration, place }: MigrationTask, target: MigrationTarget): ProgramStart {
+  if (typeof migration === 'function') {
+    const own = Object.entries(process.env).filter(([name]) => !OWN_VARIABLE.test(name));
+    const command = place.ownCodeCommand(JSON.stringify(target));
+    return { command, cwd: process.cwd(), env: Object.fromEntries(own) };
+  }
   const { url, host, port, password } = target;
-  const { DATABASE_URL: nodeUrl = '', ...ofNode } = variablesWith({ ...target, readUrl: url });
-  const [program = '', ...words] = typeof command === 'string' ? ['sh', '-c', command] : command;
-  const child = spawn(program, words, {
-    cwd: folder,
-    stdio: ['ignore', 'pipe', 'pipe'],
+  const { DATABASE_URL: nodeUrl = '', ...ofNode } = place.variablesWith({
+    ...target,
+    readUrl: url,
+  });
+  return {
+    command: typeof migration === 'string' ? ['sh', '-c', migration] : migration,
+    cwd: place.folder,
     env: {
+      ...WITHOUT_LEFTOVERS,
       ...inheritedVariables(),
       ...ofNode,
       // The nodes may have another form of this URL, or the URL of another server.
@@ -59,123 +70,126 @@ async function runCommand(
       PGPASSWORD: password,
       PGDATABASE: 'postgres',
     },
-  });
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      output = (output + text).slice(-OUTPUT_CHARACTERS);
-    });
-  }
-  const kill = (): void => void child.kill();
-  process.on('exit', kill);
-  const [code, signal] = await once(child, 'close').finally(() => process.off('exit', kill));
-  if (code === 0) return;
-  const ending = signal === null ? `exit code ${code}` : `signal ${signal}`;
-  throw new Error(`It failed with ${ending}.\n${output.trimEnd()}`);
-}
-
-async function migratedDump(
-  migration: Migration,
-  place: PreparationPlace,
-  description: ServiceDescription,
-): Promise<string> {
-  const run: ServiceRun = {
-    name: KEPT_NAME,
-    seed: '0',
-    cluster: clusterFor({}, 0),
-    recorder: new MessageRecorder(),
-    print(): void {},
-    nowUs: () => 0,
-    isOver: () => false,
   };
-  const server = await startService(description, '127.0.0.1', run);
-  try {
-    const { host, port, password = '' } = server;
-    const target = { url: description.urlOf(server), host, port, password };
-    if (typeof migration === 'function') await migration(target);
-    else await runCommand(migration, place, target);
-    const dump = await dumpOf(server);
-    if (HAS_EFFECT.test(dump)) return dump;
-    throw new Error('It created nothing. It has to use the server of DATABASE_URL or `url`.');
-  } finally {
-    // A function may have left a pool open, which throws when its server stops.
-    const ignore = (): void => {};
-    process.on('uncaughtException', ignore);
-    await server.stop?.().finally(() => process.off('uncaughtException', ignore));
-  }
 }
 
-/** Replaces the times from `sinceMs` until now, such as those in a table of applied migrations. */
-function withoutOwnTimes(dump: string, sinceMs: number): string {
-  const untilMs = Date.now();
-  return dump.replace(TIME, (text) => {
-    const readings = [Number(text), Date.parse(text), Date.parse(`${text}Z`)];
-    return readings.some((ms) => ms >= sinceMs && ms <= untilMs) ? 'now' : text;
-  });
-}
+const versionOf = ({ image, stepped }: ServiceDescription): string =>
+  image ?? spawnSync('sh', ['-c', stepped?.versionScript ?? ''], { encoding: 'utf8' }).stdout;
 
-function inputsOf(
-  migration: Migration,
-  { folder, name, variablesWith }: PreparationPlace,
-  description: ServiceDescription,
-): readonly string[] {
-  const { image, stepped, program } = description;
-  const words =
-    typeof migration === 'function'
-      ? []
-      : [migration]
-          .flat()
-          .join(' ')
-          .split(/[\s='"]/);
-  // A command may name files outside of the project.
-  const paths = words
-    .filter((word) => /^(\.\.)?\/./.test(word))
-    .map((word) => resolve(folder, word));
-  const version =
-    image ?? spawnSync('sh', ['-c', stepped?.versionScript ?? ''], { encoding: 'utf8' }).stdout;
-  return [
-    name,
-    folder,
-    typeof migration === 'function'
-      ? `${migration}`
-      : JSON.stringify([migration, variablesWith(NO_SERVICE)]),
-    version,
-    // The command of the server has its settings.
-    JSON.stringify(program({ host: '', port: 0 })),
-    projectDigest(folder, paths) ?? randomUUID(),
+/** Everything but files on which the result depends. */
+function keyOf(task: MigrationTask, { whyOpen }: PreparationSandbox): readonly string[] {
+  const { migration, inputs, place, description } = task;
+  const { cwd, env } = startOf(task, NO_SERVICE);
+  const variables = Object.entries(env).filter(([name]) => name !== TRANSLATIONS);
+  const code = typeof migration === 'function' ? `${migration}` : migration;
+  // The command of the server has its settings.
+  const server = [versionOf(description), description.program({ host: '', port: 0 })];
+  const parts = [
+    place.name,
+    place.isSimulated,
+    code,
+    inputs,
+    cwd,
+    variables.sort(),
+    server,
+    whyOpen,
   ];
+  return [JSON.stringify(parts), `${umpireVersion()}`];
 }
 
-/**
- * Returns the path of the dump. `description` is that of an empty server. The name of the place tells apart two functions with the same text.
- */
-export async function keptMigration(
-  migration: Migration,
-  place: PreparationPlace,
-  description: ServiceDescription,
+/** Undefined if the migration has removed a file or made a link, which the cache cannot repeat. */
+async function writtenFiles(
+  sandbox: PreparationSandbox,
+): Promise<MigrationResult['files'] | undefined> {
+  const { folder, paths } = await sandbox.changes();
+  const files = paths.map((path) => ({ path, stats: lstatSync(join(folder, path)) }));
+  if (files.some(({ stats }) => !stats.isFile())) return undefined;
+  return files.map(({ path, stats: { mode } }) => ({
+    path,
+    mode,
+    bytes: readFileSync(join(folder, path)),
+  }));
+}
+
+function restore({ files }: MigrationResult, sandbox: PreparationSandbox): void {
+  for (const { path, mode, bytes } of files) {
+    const inner = sandbox.pathTo(join(sandbox.root, path));
+    mkdirSync(dirname(inner), { recursive: true });
+    rmSync(inner, { force: true });
+    writeFileSync(inner, bytes, { mode });
+  }
+}
+
+const warn = (text: string): void => void process.stderr.write(`Warning: \`migrate\`: ${text}.\n`);
+
+const failure = (...why: readonly string[]): HarnessError =>
+  new HarnessError(
+    'migration-failed',
+    '`migrate` of postgres() failed.',
+    'Correct it, and run the command again.',
+    why.join('\n'),
+  );
+
+async function migrate(
+  task: MigrationTask,
+  sandbox: PreparationSandbox,
+  folder: string,
 ): Promise<string> {
-  const inputs = inputsOf(migration, place, description);
-  const path = keptPath(KEPT_NAME, inputs);
-  if (existsSync(path)) {
-    utimesSync(path, new Date(), new Date());
-    return path;
+  const { inputs, place, description } = task;
+  const { isSimulated } = place;
+  const key = keyOf(task, sandbox);
+  // After another migration, the private project differs from the files whose state is compared.
+  const isPristine = (await sandbox.changes()).paths.length === 0;
+  const cached = isPristine ? cachedResult(key) : undefined;
+  if (cached !== undefined) {
+    restore(cached, sandbox);
+    return cached.dump;
   }
-  removeOldest(KEPT_NAME, MAX_KEPT);
+  const { tcp, sockets } = sandbox.allowed;
+  const isEnclosed = sandbox.whyOpen === undefined && tcp.length + sockets.length === 0;
+  const isObserved =
+    inputs === undefined && isEnclosed && description.image === undefined && canObserve();
+  const notes = sandbox.whyOpen === undefined ? [] : [openNote(sandbox.whyOpen)];
+  const takeNotes = async (): Promise<string[]> => {
+    const blocked = await sandbox.takeBlocked(new Set());
+    return blocked.length === 0 ? notes : [...notes, blockedNote(blocked)];
+  };
+  const startMs = Date.now();
+  const listed = inputs && listedStates(place.folder, inputs);
+  const dump = await runMigration({
+    description,
+    sandbox,
+    folder,
+    isSimulated,
+    isObserved,
+    startOf: (target) => startOf(task, target),
+    noteNetwork: (text) => notes.push(text),
+  }).catch(async (error: unknown) => {
+    // A tool that ignores DATABASE_URL may have created a SQLite file instead.
+    const written = (await sandbox.changes()).paths.slice(0, MOST_NAMED_FILES).join(', ');
+    const files =
+      written === '' ? [] : [`In its private copy of the project, it wrote ${written}.`];
+    throw failure(messageOf(error), ...files, ...(await takeNotes()));
+  });
+  for (const note of await takeNotes()) warn(note);
+  const { cwd } = startOf(task, NO_SERVICE);
+  const states = isObserved ? observedStates(folder, { cwd, startMs }, sandbox) : listed;
+  const files = states && isPristine ? await writtenFiles(sandbox) : undefined;
+  if (states === undefined || files === undefined) return dump;
   try {
-    const startMs = Date.now();
-    const dump = await migratedDump(migration, place, description);
-    // Most changes of a project leave its migration alone. The earlier dump then stays, so that stored runs still repeat exactly.
-    const first = keptFile(KEPT_NAME, [place.name, withoutOwnTimes(dump, startMs)], (draft) =>
-      writeFileSync(draft, dump, { mode: 0o600 }),
-    );
-    utimesSync(first, new Date(), new Date());
-    return keptFile(KEPT_NAME, inputs, (draft) => copyFileSync(first, draft));
+    const expiresMs = isSimulated ? Infinity : startMs + REAL_CLOCK_MS;
+    cacheResult(key, { dump, files }, { states, expiresMs });
   } catch (error) {
-    throw new HarnessError(
-      'migration-failed',
-      '`migrate` of postgres() failed.',
-      'Correct it, and run the command again.',
-      messageOf(error),
-    );
+    warn(`its result could not be stored in the cache ${usualCacheFolder()}: ${messageOf(error)}`);
   }
+  return dump;
+}
+
+/** Returns the path of the dump, which lasts as long as this process. */
+export async function migratedDump(task: MigrationTask): Promise<string> {
+  const sandbox = await task.place.sandbox();
+  const folder = makeTemporaryFolder('migration-');
+  const path = join(folder, 'dump.sql');
+  writeFileSync(path, await migrate(task, sandbox, folder), { mode: 0o600 });
+  return path;
 }

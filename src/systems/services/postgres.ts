@@ -12,7 +12,7 @@ import { checkOptionsBy, type Rule } from '../../harness/world/programs/script-a
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword, type ServiceDescription } from './description.ts';
 import { POOLER, type PoolerOption, pgbouncer, pooledOrphanNoteOf } from './pgbouncer.ts';
-import { keptMigration, type Migration } from './postgres-migration.ts';
+import { type Migration, migratedDump } from './postgres-migration.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
@@ -37,9 +37,14 @@ import {
 export interface PostgresOptions extends CommonServiceOptions {
   /**
    * Your project's migrations: a command that reads `DATABASE_URL`, or an async function. Umpire runs them on a temporary server, and
-   * starts each run from the resulting database. The result is cached until a file in the project changes.
+   * starts each run from the resulting database. The result is reused until something that the migration has read changes.
    */
   readonly migrate?: Migration;
+  /**
+   * The files and folders on which the result of `migrate` depends, relative to the test file. Umpire then reuses the result until one of
+   * them changes, also where it cannot observe the migration. Default: Umpire observes what the migration reads.
+   */
+  readonly migrateInputs?: readonly string[];
   /** SQL that runs once, after `migrate` and before the nodes start. It can be a plain-text dump from `pg_dump`. */
   readonly schema?: string;
   /**
@@ -194,6 +199,10 @@ export function postgres(
   checkOptionsBy('postgres', options, {
     ...DATABASE_RULES,
     migrate: MIGRATION,
+    migrateInputs: [
+      'a list of paths, beside `migrate`',
+      (value) => options.migrate !== undefined && Array.isArray(value) && value.every(TEXT[1]),
+    ],
     schema: TEXT,
     pooler: POOLER,
     settings: SETTINGS,
@@ -264,11 +273,16 @@ export function postgres(
   return {
     ...described,
     async prepare(place, known) {
-      const path = known ?? (await keptMigration(migrate, place, { ...empty, image }));
+      const description = { ...empty, image };
+      const task = { migration: migrate, inputs: options.migrateInputs, place, description };
+      const path = known ?? (await migratedDump(task));
       const dump = readFileSync(path, 'utf8');
       const digest = createHash('sha256').update(dump).digest('hex');
       migrated = { dump, version: `migrated data ${digest.slice(0, 12)}` };
       return path;
+    },
+    async runOwnCode(target) {
+      if (typeof migrate === 'function') await migrate(JSON.parse(target));
     },
   };
 }

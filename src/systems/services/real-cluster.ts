@@ -85,7 +85,7 @@ export async function startRealCluster(
       const { host, port } = first as HostAndPort;
       const proxy = new LinkProxy(port, { host, announces: false });
       proxies.push(proxy);
-      return settled(addressThrough(proxy));
+      return settled(addressThrough(proxy, run));
     },
     linkNodes: (entrances, front) => settled(linkNodes(entrances, front)),
   };
@@ -104,8 +104,9 @@ export async function startRealCluster(
   }
 }
 
-async function addressThrough(proxy: LinkProxy): Promise<MovableAddress> {
+async function addressThrough(proxy: LinkProxy, { sandbox }: ServiceRun): Promise<MovableAddress> {
   const port = await proxy.open(LOOPBACK);
+  await sandbox?.open({ host: LOOPBACK, port });
   return {
     host: LOOPBACK,
     port,

@@ -50,7 +50,9 @@ async function worldOf(
     open(): void {},
   });
   const system = systemIn(defined);
-  const options = { system, cluster: clusterFor(system, 1), seed: `${run.seed}-${run.name}` };
+  const { sandbox, noteNetwork } = run;
+  const seed = `${run.seed}-${run.name}`;
+  const options = { system, cluster: clusterFor(system, 1), seed, sandbox, noteNetwork };
   if (image === undefined) return new ProcessWorld({ ...options, removeSharedMemory });
   return await makeImageWorld(options, run.print, true);
 }

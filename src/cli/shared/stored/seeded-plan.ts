@@ -12,7 +12,7 @@ import {
   type ParsedSeed,
   printedSeed,
 } from '../../../harness/plan/printed-seed.ts';
-import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { enterWorldOf } from '../../../jobs/engine/testbed.ts';
 import { isSingleRun, planRun } from '../../../jobs/plans/plan-run.ts';
 import { portfolioPlanWithId } from '../../../jobs/plans/series.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
@@ -114,7 +114,7 @@ async function singleRun({ seed, hash }: ParsedSeed, job: Job, shell: Shell): Pr
       next: `Add --workload with one of these: ${request.workloads.join(', ')}.`,
     });
   }
-  await enterWorld(world, request.running);
+  await enterWorldOf(testbed, world, [shell.out], request.running);
   const draw = async (workload: string): Promise<Candidates['plans'][number]> => ({
     plan: await planRun(
       { ...request, seed, maxRuns: 1 },

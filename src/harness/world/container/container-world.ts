@@ -8,10 +8,13 @@
 
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Support } from '../../interfaces/primitives.ts';
+import type { NetworkGuard } from '../../interfaces/sandbox.ts';
+import type { HostAndPort } from '../../interfaces/service-program.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import { whyNoMount } from '../fuse/mount.ts';
+import { openNote } from '../real/network-notes.ts';
 import { diskSupport } from '../real/real-disks.ts';
 import type { RealServer } from '../real/real-server.ts';
 import {
@@ -29,6 +32,8 @@ export interface LaunchRequest {
   readonly directory: string;
   /** If it is present, each server dials a relay in its agent in place of its peers. */
   readonly held?: RelayedNetwork | undefined;
+  /** The containers of a user reach no other address outside the run. */
+  readonly allowed: readonly HostAndPort[];
   /** Called before the programs are asked for. The containers reach the harness at `host`. */
   startServices?(host: string): Promise<UsedServices>;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
@@ -42,6 +47,8 @@ export interface Launched {
   readonly nodes?: readonly NodeAddress[];
   /** Present for a Compose file: the file of each service's assertions, with its node or its name. */
   readonly assertionFiles?: ReadonlyMap<string, number | string> | undefined;
+  /** Present for the containers of a user. A string is the reason why their network is open. */
+  readonly firewall?: NetworkGuard | string;
   /** Removes all objects of the run from the engine. */
   release(): Promise<void>;
 }
@@ -121,13 +128,24 @@ export class ContainerWorld extends RealWorld {
   }
 
   protected async prepare(): Promise<Launched> {
-    const { host, cluster } = this.#containerOptions;
+    const { host, cluster, system, sandbox } = this.#containerOptions;
     const { directory, held } = this;
     const onExit = (exit: Omit<ServerExit, 'time'>): void => this.serverEnded(exit);
     const startServices = (at: string): Promise<UsedServices> =>
       this.startServices(this.services, at).then(() => this.services);
-    this.#launched = await host.launch({ cluster, directory, held, onExit, startServices });
+    const allowed = (sandbox?.allowed ?? system.nodes.allowedAddresses)?.tcp ?? [];
+    this.#launched = await host.launch({
+      cluster,
+      directory,
+      held,
+      allowed,
+      onExit,
+      startServices,
+    });
     this.nodes = this.#launched.nodes ?? [];
+    const { firewall } = this.#launched;
+    if (typeof firewall === 'string') this.noteNetwork(openNote(firewall));
+    else if (firewall !== undefined) this.guards.push(firewall);
     return this.#launched;
   }
 

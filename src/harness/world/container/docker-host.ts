@@ -17,6 +17,7 @@ import { rolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
 import { allEnded } from '../../support/all-ended.ts';
 import { ownerOf } from '../../support/process-owner.ts';
+import { reachHostPorts } from '../isolation/enter-isolation.ts';
 import { NodeStarts } from '../shared/node-starts.ts';
 import { type Examination, HEARING_PORT } from './agent-protocol.ts';
 import { Capture } from './capture.ts';
@@ -41,6 +42,7 @@ import {
   reclaim,
   type Trial,
 } from './mounts.ts';
+import { RunFirewall } from './run-firewall.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { ServerContainer, type ServerImage } from './server-container.ts';
 
@@ -140,7 +142,7 @@ class Run {
   readonly #id = randomBytes(4).toString('hex');
   readonly #labels: Readonly<Record<string, string>>;
   readonly #watchdog: RunWatchdog;
-  readonly #attached: (ContainerAgent | ServerContainer)[] = [];
+  readonly #attached: (ContainerAgent | ServerContainer | RunFirewall)[] = [];
   #project: ComposeProject | undefined;
   /** Present if containers may have written files under the ids of other users. */
   #reclaim: (() => Promise<void>) | undefined;
@@ -220,7 +222,26 @@ class Run {
 
   async #keep(starts: readonly Promise<ContainerAgent>[]): Promise<ContainerAgent[]> {
     await allEnded(starts.map(async (start) => this.#attached.push(await start)));
-    return await Promise.all(starts);
+    const agents = await Promise.all(starts);
+    for (const { port, ports } of agents) await reachHostPorts([port, ...Object.values(ports)]);
+    return agents;
+  }
+
+  /** Call it before a container of the user starts. Returns the reason if the network stays open. */
+  async #startFirewall(gateway: string, { allowed }: LaunchRequest): Promise<RunFirewall | string> {
+    const filters = { label: [`${RUN_LABEL}=${this.#id}`] };
+    const subnets = (await this.#options.engine.docker.listNetworks({ filters }))
+      .flatMap(({ IPAM }) => IPAM?.Config ?? [])
+      .flatMap(({ Subnet }) => Subnet ?? [])
+      .filter((subnet) => !subnet.includes(':'));
+    try {
+      const helper = this.#helper('firewall');
+      const firewall = await RunFirewall.start({ helper, subnets, gateway, allowed });
+      this.#attached.push(firewall);
+      return firewall;
+    } catch (error) {
+      return messageOf(error);
+    }
   }
 
   async launch(request: LaunchRequest, findings: Findings): Promise<Launched> {
@@ -267,6 +288,7 @@ class Run {
               isForwarded,
             }))
           : nodes,
+        firewall: await this.#startFirewall(gateway, request),
         assertionFiles: this.#project?.assertionFiles(),
         network: new ContainerNetwork(agents, HEARING_PORT, undefined),
         release: () => this.release(),

@@ -4,7 +4,7 @@
  * cleaned up, not even after `kill -9`.
  */
 
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { exitWith } from '../../../build/early-exit.ts';
@@ -18,6 +18,8 @@ import { type Obstacle, requireWorld, whyNotOnPlatform } from '../shared/platfor
 
 /** Names the network namespace that was made for the harness. */
 const MARK = 'UMPIRE_NAMESPACE';
+/** The same for `enterNetwork`. */
+const NETWORK_MARK = 'UMPIRE_NETWORK';
 
 /**
  * The first process of the pid namespace. It waits for the program, removes the temporary files and passes on the exit
@@ -44,6 +46,10 @@ rm -rf "$${SCRATCH}" 2>/dev/null || rm -rf "$${SCRATCH}"
 exit $code
 `;
 
+/** For the process world, whose watchdogs have to outlive the harness. The harness is killed when the process outside ends. */
+const NETWORK_INIT = `export ${NETWORK_MARK}="$(readlink /proc/self/ns/net)"
+exec setpriv --pdeathsig KILL -- "$@"`;
+
 /** Does once everything that the world needs. */
 const TRIAL = `set -e
 ip link set lo up
@@ -55,11 +61,18 @@ const TRIAL_TIMEOUT_MS = 10_000;
 
 const relayed = ['SIGINT', 'SIGTERM', 'SIGWINCH'] as const;
 
-/** Whether this process has network namespaces of its own, in which a `NamespaceWorld` can be made. */
-export function isInNamespaces(): boolean {
-  const mark = process.env[MARK];
+function isMarked(variable: string): boolean {
+  const mark = process.env[variable];
   return mark !== undefined && mark === readlinkSync('/proc/self/ns/net');
 }
+
+/** Whether this process has network namespaces of its own, in which a `NamespaceWorld` can be made. */
+export function isInNamespaces(): boolean {
+  return isMarked(MARK);
+}
+
+/** Also true after `enterNetwork`. */
+export const isInOwnNetwork = (): boolean => isMarked(MARK) || isMarked(NETWORK_MARK);
 
 /**
  * Call this first in the main program of a test that uses the namespace world. Outside of the namespaces it runs the same
@@ -73,7 +86,11 @@ export function isInNamespaces(): boolean {
  */
 export async function enterNamespaces(): Promise<void> {
   requireWorld('namespace');
-  if (isInNamespaces()) return;
+  if (!isInNamespaces()) await enterNewNamespaces();
+}
+
+/** As `enterNamespaces`, but it never returns, also if this process has such namespaces already. */
+export async function enterNewNamespaces(): Promise<never> {
   const obstacle = whyNoNamespaces();
   if (obstacle !== undefined) {
     throw new HarnessError(
@@ -83,15 +100,42 @@ export async function enterNamespaces(): Promise<void> {
       obstacle.why,
     );
   }
+  // The last one is the pipe that ends with this process.
+  return await runAgain(unshared(unshareOptions(), INIT), [
+    'inherit',
+    'inherit',
+    'inherit',
+    'pipe',
+  ]);
+}
+
+/** Runs the same command line again with a network and mounts of its own, but with the process ids of the host. */
+export const enterNetwork = (): Promise<never> =>
+  runAgain(unshared(networkOptions(), NETWORK_INIT));
+
+const unshared = (options: readonly string[], init: string): string[] => [
+  'unshare',
+  ...options,
+  'sh',
+  '-c',
+  init,
+  'sh',
+];
+
+/** Runs the same command line again behind `launcher`, and ends this process with its exit code. */
+export function runAgain(
+  launcher: readonly string[],
+  stdio: StdioOptions = 'inherit',
+): Promise<never> {
   const own = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  const child = spawn('unshare', [...unshareOptions(), 'sh', '-c', INIT, 'sh', ...own], {
-    // The last one is the pipe that ends with this process.
-    stdio: ['inherit', 'inherit', 'inherit', 'pipe'],
+  const [program = '', ...args] = [...launcher, ...own];
+  const child = spawn(program, args, {
+    stdio,
     env: withSystemPrograms(),
     // In a group of its own, so that a signal from the terminal arrives once.
     detached: true,
   });
-  await relay(child);
+  return relay(child);
 }
 
 /** Never resolves: this process ends with the other. */
@@ -117,9 +161,13 @@ export async function enterWorld(world: WorldName, running?: RunningCluster): Pr
 }
 
 /** Only root may make namespaces without a user namespace, in which an ordinary user is root. */
-function unshareOptions(): readonly string[] {
+function networkOptions(): readonly string[] {
   const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
-  return [...user, '--net', '--mount', '--mount-proc', '--pid', '--fork', '--kill-child'];
+  return [...user, '--net', '--mount'];
+}
+
+function unshareOptions(): readonly string[] {
+  return [...networkOptions(), '--mount-proc', '--pid', '--fork', '--kill-child'];
 }
 
 /** The path of an ordinary user lacks the folders in which `ip` and many servers are. */

@@ -50,6 +50,9 @@ export class NamespaceWorld extends ChildWorld {
     const { cluster, system } = this.options;
     const network = await NamespaceNetwork.open(cluster.nodes, this.options.interceptorProgram);
     this.#network = network;
+    const { sandbox } = this.options;
+    for (let node = 1; sandbox !== undefined && node <= cluster.nodes; node++)
+      this.guards.push(await sandbox.guardNode(network.launcherFor(node), network.harnessAddress));
     await this.startServices(this.services, network.harnessAddress);
     const seen = Array.from({ length: cluster.nodes }, (_, index): NodeAddress => {
       const host = network.addressOf(index + 1);

@@ -50,6 +50,7 @@ export class ProcessWorld extends ChildWorld {
     await this.startServices(this.services, LOOPBACK);
     const names = Object.keys(system.ports);
     const free = await findFreePorts(cluster.nodes * names.length);
+    for (const port of free) await this.options.sandbox?.publish(port);
     const peers = Array.from({ length: cluster.nodes }, (_, index): PeerAddress => {
       const own = free.slice(names.length * index);
       const ports = Object.fromEntries(names.map((name, place) => [name, own[place] as number]));
@@ -57,10 +58,13 @@ export class ProcessWorld extends ChildWorld {
     });
     const links = await PeerLinks.open(system, peers, this.tap);
     this.#links = links;
+    const forwarding = this.options.sandbox?.sharesNetwork === false && {
+      isForwarded: true as const,
+    };
     const placements = await this.withRelays(
       LOOPBACK,
       peers.map(({ node }) => ({
-        seen: links.seenFrom(node, peers),
+        seen: links.seenFrom(node, peers).map((peer) => ({ ...peer, ...forwarding })),
         watchdog: this.watchdog(),
       })),
     );

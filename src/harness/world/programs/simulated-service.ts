@@ -118,6 +118,8 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     };
     const prepare = (done: (isServing: boolean) => void): void => {
       setPreparing(true);
+      // A migration may store random values. They change the run only if the tested code reads them.
+      const forgetLoading = dataVersion === undefined ? undefined : site.hash.mark();
       ask(
         operator,
         PREPARE_MS,
@@ -125,6 +127,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
         (answer) => {
           isPrepared = true;
           setPreparing(false);
+          forgetLoading?.();
           server.disk.flushAll();
           if ('error' in answer) server.failure ??= messageOf(answer.error);
           done(server.failure === undefined);

@@ -103,6 +103,7 @@ export abstract class ChildWorld extends RealWorld {
         program: starts.first,
         starts,
         channel: channels[index],
+        sandbox: this.options.sandbox,
         onExit: (exit) => this.serverEnded(exit),
       });
       this.#servers.push(server);

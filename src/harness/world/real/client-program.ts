@@ -4,13 +4,16 @@ import process from 'node:process';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import type { ClientEvents, ClientProgram } from '../../interfaces/client-driver.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
+import type { Sandbox } from '../../interfaces/sandbox.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
 import { readLogLines } from '../../support/log-lines.ts';
 import { inheritedVariables } from '../../support/node-variables.ts';
+import { isInstalled } from './server-process.ts';
 
 export interface ClientPlace {
   /** The folder of the test file. */
   readonly folder: string | undefined;
+  readonly sandbox?: Sandbox | undefined;
   /** It kills these groups of processes at the end of the run. */
   readonly watchdog: { add(group: number): void; remove(group: number): void };
   /** The file for the assertions of the program. `end` is called when the program has ended; `hasExited` means the code 0. */
@@ -18,12 +21,22 @@ export interface ClientPlace {
 }
 
 export function startClientProgram(
-  { command: [program = '', ...args], environment }: NodeProgram,
+  { command, environment }: NodeProgram,
   events: ClientEvents,
-  { folder, watchdog, assertions }: ClientPlace,
+  { folder = '.', sandbox, watchdog, assertions }: ClientPlace,
 ): ClientProgram {
-  const env = { ...inheritedVariables(), ...environment, [ASSERTION_FILE]: assertions.path };
-  const child = spawn(program, args, { cwd: folder, env, detached: true });
+  const env: NodeJS.ProcessEnv = {
+    ...inheritedVariables(),
+    ...environment,
+    [ASSERTION_FILE]: assertions.path,
+  };
+  const [program = ''] = command;
+  const plain = { command, cwd: folder, env };
+  // For a missing program, `spawn` has a better error than the launcher of the sandbox.
+  const isMissing = !isInstalled(program, folder, sandbox, env.PATH);
+  const start = sandbox === undefined || isMissing ? plain : sandbox.enclose(plain);
+  const [first = '', ...args] = start.command;
+  const child = spawn(first, args, { cwd: start.cwd, env: start.env, detached: true });
   /** It also reaches the processes that the program has started. */
   const killGroup = (): void => {
     try {

@@ -48,6 +48,16 @@ function seemingToBe({ uid, gid }: Ids): readonly string[] {
   return ['unshare', ...options];
 }
 
+/** For a program that is root only in a user namespace of Umpire: a command that gives it the ids of the user again. */
+export function asOrdinaryUser(): readonly string[] {
+  const outer = (kind: string, id = 0): number => {
+    const map = readFileSync(`/proc/self/${kind}_map`, 'latin1');
+    return id || Number(/^\s*0\s+(\d+)\s+1\s*$/.exec(map)?.[1] ?? 0);
+  };
+  const uid = outer('uid', process.getuid?.());
+  return uid === 0 ? [] : seemingToBe({ uid, gid: outer('gid', process.getgid?.()) });
+}
+
 function idsOf(user: string): Ids {
   const [, uid, gid = uid] = /^(\d+)(?::(\d+))?$/.exec(user) ?? [];
   if (uid !== undefined) return { uid: Number(uid), gid: Number(gid) };

@@ -39,6 +39,7 @@ import {
 } from '../../interfaces/primitives.ts';
 import type { Links, Retransmissions } from '../../interfaces/questions.ts';
 import { askedRolesOf, rolesOf } from '../../interfaces/roles.ts';
+import type { NetworkGuard, Sandbox } from '../../interfaces/sandbox.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { UsedServices } from '../../interfaces/used-services.ts';
 import type {
@@ -74,6 +75,7 @@ import { EventTail } from './event-tail.ts';
 import { LagMeter } from './lag-meter.ts';
 import { LibraryClient } from './library-client.ts';
 import type { LinkProxy } from './link-proxy.ts';
+import { blockedNote, openNote } from './network-notes.ts';
 import type { LifeInjection, MachineInjection } from './node-disk.ts';
 import { askText, compareClocks, type KernelClocks, steadyWallNs } from './probes.ts';
 import { ProcessClient } from './process-client.ts';
@@ -99,6 +101,10 @@ export interface RealWorldOptions {
   readonly interceptorProgram?: readonly string[];
   /** For processes that leave shared memory behind when they are killed: the script of `Watchdog` that removes it. */
   readonly removeSharedMemory?: string | undefined;
+  /** For a test file: all its programs on this host run in it. */
+  readonly sandbox?: Sandbox | undefined;
+  /** Present if this world runs a service of another. It hands its notes about the network to that world. */
+  readonly noteNetwork?: ((text: string) => void) | undefined;
 }
 export type LinkState = Extract<ProbeResult, { probe: 'link' }>['state'];
 
@@ -165,6 +171,8 @@ export abstract class RealWorld extends BaseWorld implements World {
   protected readonly tap: WireTap | undefined;
   /** By the addresses that client libraries in the harness's process dial. Empty until they are known. */
   protected nodes: readonly NodeAddress[] = [];
+  /** For the networks of this world alone. The world closes them. */
+  protected readonly guards: NetworkGuard[] = [];
   readonly #options: RealWorldOptions;
   readonly #startedNs = process.hrtime.bigint();
   readonly #startedWallNs = steadyWallNs();
@@ -247,15 +255,34 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   /** `host`: an address of the harness that all nodes reach. */
   protected startServices(used: UsedServices, host: string): Promise<void> {
-    const { system, cluster, seed } = this.#options;
+    const { system, cluster, seed, sandbox } = this.#options;
     return used.start(system.uses, host, cluster.nodes, {
       seed,
+      sandbox,
+      noteNetwork: (text) => this.noteNetwork(text),
       cluster,
       print: (line, name) => this.#print(name ?? CLIENTS, line),
       keptIn: this.#servicesFolder,
       nowUs: () => Math.round(this.nowNs() / 1000),
       isOver: () => this.#isStopped,
     });
+  }
+
+  /** Adds a sentence to the verdict. */
+  protected noteNetwork(text: string): void {
+    const { noteNetwork } = this.#options;
+    if (noteNetwork === undefined) this.services?.note(text);
+    else noteNetwork(text);
+  }
+
+  /** The sandbox is shared with the worlds of the services, so only the outer world asks it. */
+  async #noteBlocked(): Promise<void> {
+    const sandbox = this.#options.noteNetwork === undefined ? this.#options.sandbox : undefined;
+    const ownPorts = new Set(this.nodes.flatMap(({ ports }) => Object.values(ports)));
+    const guards = sandbox === undefined ? this.guards : [sandbox, ...this.guards];
+    const blocked = (await Promise.all(guards.map((guard) => guard.takeBlocked(ownPorts)))).flat();
+    if (blocked.length > 0) this.noteNetwork(blockedNote(blocked));
+    if (sandbox?.whyOpen !== undefined) this.noteNetwork(openNote(sandbox.whyOpen));
   }
 
   async #prepareGates(ensemble: Ensemble): Promise<Ensemble> {
@@ -275,6 +302,19 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   dataFolderOf(node: number): string {
     return required(this.#peers.get(node), 'a node that has started').server.dataDir;
+  }
+
+  /** Client programs may have a network namespace that the nodes are not part of. */
+  async #openToClients(ensemble: Ensemble): Promise<Ensemble> {
+    const { system, sandbox } = this.#options;
+    if (system.client.kind !== 'command') return ensemble;
+    const nodes = this.nodes.map((node) => this.#gates?.inFrontOf(node) ?? node);
+    const addresses = nodes.flatMap(({ node, host, ports }) => [
+      ...Object.values(ports).map((port) => ({ host, port })),
+      ...(this.services?.programs() ?? []).map((service) => service.linkOf(node)),
+    ]);
+    for (const { host, port } of addresses) await sandbox?.open({ host, port });
+    return ensemble;
   }
 
   nowNs(): number {
@@ -339,6 +379,7 @@ export abstract class RealWorld extends BaseWorld implements World {
     if (usesLibrary(this.#options.system)) Reflect.set(process, SINK, this.#sink);
     this.#preparing = this.prepare()
       .then((ensemble) => this.#prepareGates(ensemble))
+      .then((ensemble) => this.#openToClients(ensemble))
       .then((ensemble) => this.#prepareDisks(ensemble));
     this.#preparing.then(
       ({ servers, network, assertionFiles = [] }) => {
@@ -377,6 +418,7 @@ export abstract class RealWorld extends BaseWorld implements World {
         const path = resolve(this.directory, `client-${++this.#clientPrograms}-${ASSERTIONS}`);
         return startClientProgram(program, events, {
           folder: this.#options.folder,
+          sandbox: this.#options.sandbox,
           watchdog: this.watchdog(),
           assertions: { path, end: this.#assertions.follow(path, name) },
         });
@@ -711,7 +753,9 @@ export abstract class RealWorld extends BaseWorld implements World {
     try {
       await this.services?.leave();
       await this.#collect(files);
+      if (this.#preparing !== undefined) await this.#noteBlocked();
     } finally {
+      for (const guard of this.guards) guard.close();
       for (const event of UNHANDLED) process.off(event, this.#unhandled);
       if (Reflect.get(process, SINK) === this.#sink) Reflect.deleteProperty(process, SINK);
       this.#gates?.close();

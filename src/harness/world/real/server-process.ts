@@ -11,6 +11,7 @@ import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { rolesOf } from '../../interfaces/roles.ts';
+import type { Sandbox } from '../../interfaces/sandbox.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
@@ -46,6 +47,7 @@ export interface ServerProcessOptions {
   readonly watchdog?: Watchdog;
   /** A command that replaces itself by the program that follows it, so that the pid stays the same. */
   readonly launcher?: readonly string[];
+  readonly sandbox?: Sandbox | undefined;
   /** The pids of the node. Default: its program and all that descend from it. */
   readonly listProcesses?: () => readonly number[];
   /** Called if the process ended without being killed by the harness. */
@@ -61,10 +63,17 @@ export function writeTexts(directory: string, { files = {} }: NodeProgram): void
 }
 
 /** A path counts from the node's working directory. */
-function isInstalled(program: string, directory: string): boolean {
-  if (program.includes('/')) return existsSync(resolve(directory, program));
-  const folders = (process.env.PATH ?? '').split(delimiter);
-  return folders.some((folder) => existsSync(join(folder, program)));
+export function isInstalled(
+  program: string,
+  directory: string,
+  sandbox: Sandbox | undefined,
+  searched = process.env.PATH ?? '',
+): boolean {
+  const exists = (path: string): boolean =>
+    existsSync(path) || existsSync(sandbox?.pathTo(path) ?? path);
+  if (program.includes('/')) return exists(resolve(directory, program));
+  const folders = searched.split(delimiter);
+  return folders.some((folder) => exists(resolve(directory, folder, program)));
 }
 
 function connect(channel: ModuleChannel, pipe: Duplex): void {
@@ -114,7 +123,7 @@ export class ServerProcess implements RealServer {
       done(`server ${this.node} runs already`);
       return;
     }
-    const { directory, starts, launcher = [], watchdog, channel } = this.#options;
+    const { directory, starts, launcher = [], watchdog, channel, sandbox } = this.#options;
     let { program } = this.#options;
     try {
       if (starts !== undefined) {
@@ -127,7 +136,7 @@ export class ServerProcess implements RealServer {
     }
     const [name = ''] = program.command;
     const { cwd = directory } = program;
-    if (!isInstalled(name, cwd)) {
+    if (!isInstalled(name, cwd, sandbox)) {
       done(`the program ${name} is not installed, or not in the PATH`);
       return;
     }
@@ -141,12 +150,9 @@ export class ServerProcess implements RealServer {
       return;
     }
     this.#hasRun = true;
-    const [command = '', ...args] = [...launcher, ...asUser, ...program.command];
-    const child = spawn(command, args, {
+    const plain = {
+      command: [...launcher, ...asUser, ...program.command],
       cwd,
-      stdio: ['pipe', 'pipe', 'pipe', ...(channel ? ['pipe' as const] : [])],
-      // In a group of its own: an interrupt from the terminal is for the harness alone.
-      detached: true,
       env: {
         ...inheritedVariables(),
         // Programs name temporary files by their process id, which servers of another run may have too.
@@ -155,6 +161,15 @@ export class ServerProcess implements RealServer {
         ...(this.#clock?.environment(program.environment) ?? program.environment),
         [ASSERTION_FILE]: resolve(directory, ASSERTIONS),
       },
+    };
+    const start = sandbox?.enclose(plain, this.dataDir) ?? plain;
+    const [command = '', ...args] = start.command;
+    const child = spawn(command, args, {
+      cwd: start.cwd,
+      env: start.env,
+      stdio: ['pipe', 'pipe', 'pipe', ...(channel ? ['pipe' as const] : [])],
+      // In a group of its own: an interrupt from the terminal is for the harness alone.
+      detached: true,
     }) as ChildProcessWithoutNullStreams;
     this.#child = child;
     if (channel !== undefined) connect(channel, child.stdio[3] as Duplex);

@@ -33,6 +33,16 @@ export class TraceHash {
     return this.#count;
   }
 
+  /** Returns a function that takes back everything that is mixed in from now on. */
+  mark(): () => void {
+    const [a, b, count] = [this.#a, this.#b, this.#count];
+    return () => {
+      this.#a = a;
+      this.#b = b;
+      this.#count = count;
+    };
+  }
+
   /** Mixes in one 32-bit integer. */
   int(value: number): void {
     this.#count++;

@@ -12,6 +12,7 @@ export interface StepperTools {
   readonly scheduler: string;
   readonly library: string;
   readonly installer: string;
+  readonly 'fixed-clock': string;
 }
 
 export const C_FOLDER = join(projectRoot, 'src/harness/world/stepped/native');
@@ -32,9 +33,11 @@ const sourcesIn = (folder: string): string[] =>
     .sort()
     .map((name) => `${folder}/${name}`);
 
+const isOneFile = (name: keyof StepperTools): boolean => name !== 'scheduler' && name !== 'library';
+
 /** The arguments of the compiler. */
 export function buildOf(name: keyof StepperTools): string[] {
-  if (name === 'installer') return [...FLAGS, ...SHARED, 'installer.c'];
+  if (isOneFile(name)) return [...FLAGS, ...SHARED, `${name}.c`, '-ldl'];
   const sources = sourcesIn(name).filter((file) => file.endsWith('.c'));
   return [...FLAGS, ...sources, ...(name === 'library' ? [...SHARED, ...FIRST, '-ldl'] : [])];
 }
@@ -50,7 +53,7 @@ export function nameOfCall(number: number): string {
 
 function compiled(name: keyof StepperTools, libc: string): string {
   const words = buildOf(name);
-  const files = name === 'installer' ? ['installer.c'] : ['shared.h', ...sourcesIn(name)];
+  const files = isOneFile(name) ? [`${name}.c`] : ['shared.h', ...sourcesIn(name)];
   const sources = files.map((file) => readFileSync(join(C_FOLDER, file), 'utf8'));
   return keptFile(name, [process.arch, libc, ...words, ...sources], (path) => {
     const compiler = compilerName();
@@ -82,6 +85,7 @@ export function stepperTools(): StepperTools {
     scheduler: compiled('scheduler', libc),
     library: compiled('library', libc),
     installer: compiled('installer', libc),
+    'fixed-clock': compiled('fixed-clock', libc),
   };
   return tools;
 }

@@ -1,0 +1,12 @@
+/** The sentences of a verdict about connections that were blocked, or that could not be blocked. */
+
+const MOST_NAMED = 10;
+
+export function blockedNote(blocked: readonly string[]): string {
+  const all = [...new Set(blocked)].sort();
+  const more = all.length > MOST_NAMED ? ` and ${all.length - MOST_NAMED} more` : '';
+  return `Umpire blocked connections to ${all.slice(0, MOST_NAMED).join(', ')}${more}. If the test needs one, list it in \`allowedAddresses\` of the system`;
+}
+
+export const openNote = (why: string): string =>
+  `the network was open, so the tested programs could reach real services: ${why}`;

@@ -1,0 +1,136 @@
+/** Runs a project's migration once on a temporary server. Both run in the sandbox. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import process from 'node:process';
+import { clusterFor } from '../../harness/interfaces/planner.ts';
+import type { ProgramStart, Sandbox } from '../../harness/interfaces/sandbox.ts';
+import type { ServiceRun } from '../../harness/interfaces/used-services.ts';
+import { MessageRecorder } from '../../harness/messages/message-trace.ts';
+import { Watchdog } from '../../harness/support/watchdog.ts';
+import { stepperTools } from '../../harness/world/stepped/stepper-tools.ts';
+import type { ServiceDescription } from './description.ts';
+import { traced } from './observed-reads.ts';
+import { dumpOf } from './postgres-dump.ts';
+import { startService } from './real-service.ts';
+
+/** The temporary server on which `migrate` runs. User and database are `postgres`. */
+export interface MigrationTarget {
+  readonly url: string;
+  readonly host: string;
+  readonly port: number;
+  readonly password: string;
+}
+
+export interface MigrationRun {
+  /** That of an empty server. */
+  readonly description: ServiceDescription;
+  readonly sandbox: Sandbox;
+  /** An empty temporary folder. */
+  readonly folder: string;
+  readonly isSimulated: boolean;
+  /** If it is true, the folders of `TRACES` get the logs of strace. */
+  readonly isObserved: boolean;
+  startOf(target: MigrationTarget): ProgramStart;
+  noteNetwork(text: string): void;
+}
+
+export const TRACES = { command: 'command', server: 'server' } as const;
+const OUTPUT_CHARACTERS = 4000;
+const HAS_EFFECT = /^CREATE (?!ROLE postgres;)/m;
+const INTERRUPTS = ['SIGINT', 'SIGTERM'] as const;
+
+async function runCommand({ command, cwd, env }: ProgramStart): Promise<void> {
+  const [program = '', ...words] = command;
+  const watchdog = new Watchdog();
+  const child = spawn(program, words, {
+    cwd,
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: true,
+  });
+  if (child.pid !== undefined) watchdog.add(child.pid);
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output = (output + text).slice(-OUTPUT_CHARACTERS);
+    });
+  }
+  // The watchdog ends all processes of the command, also if this process is killed.
+  const end = (): void => watchdog.close();
+  child.on('exit', end);
+  for (const signal of INTERRUPTS) process.on(signal, end);
+  const [code, signal] = await once(child, 'close').finally(() => {
+    for (const signal of INTERRUPTS) process.off(signal, end);
+    end();
+  });
+  if (code === 0) return;
+  const ending = signal === null ? `exit code ${code}` : `signal ${signal}`;
+  throw new Error(`It failed with ${ending}.\n${output.trimEnd()}`);
+}
+
+/** Resolves with the dump. */
+export async function runMigration(migration: MigrationRun): Promise<string> {
+  const { description, sandbox, folder, isSimulated, isObserved } = migration;
+  // See fixed-clock.c.
+  const turns = join(folder, 'turns');
+  const resetClock = (): void => writeFileSync(turns, new Uint8Array(8), { flag: 'r+' });
+  writeFileSync(turns, new Uint8Array(8));
+  const clock = isSimulated
+    ? [
+        'env',
+        `LD_PRELOAD=${stepperTools()['fixed-clock']}`,
+        `UMPIRE_CLOCK_TURNS=${turns}`,
+        'TZ=UTC',
+      ]
+    : [];
+  const wrapped = (name: string, command: readonly string[]): readonly string[] => {
+    mkdirSync(join(folder, name), { recursive: true });
+    const timed = [...clock, ...command];
+    return isObserved ? traced(join(folder, name, 'log'), timed) : timed;
+  };
+  const program: ServiceDescription['program'] = (at) => {
+    const plain = description.program(at);
+    return { ...plain, command: wrapped(TRACES.server, plain.command) };
+  };
+  let isInterrupted = false;
+  const interrupt = (): void => {
+    isInterrupted = true;
+  };
+  const run: ServiceRun = {
+    name: 'migration',
+    seed: '0',
+    cluster: clusterFor({}, 0),
+    recorder: new MessageRecorder(),
+    sandbox,
+    noteNetwork: migration.noteNetwork,
+    print(): void {},
+    nowUs: () => 0,
+    isOver: () => isInterrupted,
+  };
+  const isOnHost = description.image === undefined;
+  for (const signal of INTERRUPTS) process.on(signal, interrupt);
+  const server = await startService(
+    isOnHost ? { ...description, program } : description,
+    '127.0.0.1',
+    run,
+  ).finally(() => {
+    for (const signal of INTERRUPTS) process.off(signal, interrupt);
+  });
+  try {
+    if (isInterrupted) throw new Error('It was interrupted.');
+    const { host, port, password = '' } = server;
+    if (!isOnHost) await sandbox.open({ host, port });
+    const start = migration.startOf({ url: description.urlOf(server), host, port, password });
+    resetClock();
+    await runCommand(
+      sandbox.enclose({ ...start, command: wrapped(TRACES.command, start.command) }),
+    );
+    const dump = await dumpOf(server);
+    if (HAS_EFFECT.test(dump)) return dump;
+    throw new Error('It created nothing. It has to use the server of DATABASE_URL or `url`.');
+  } finally {
+    await server.stop?.();
+  }
+}
