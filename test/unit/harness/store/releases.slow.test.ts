@@ -32,7 +32,7 @@ async function check(run: string): Promise<RunResult> {
 const checkersWith = (verdict: string, { checks }: RunResult): string[] =>
   checks.filter((one) => one.verdict === verdict).map(({ checker }) => checker);
 
-const WITH_TEST_FILES = ['d06119f5', '40c53982', '9bb913e7'];
+const WITH_TEST_FILES = ['d06119f5', '40c53982', '9bb913e7', '6c15fc84'];
 
 describe.each(['5786800', 'ca8249e8', '1fb9cdb3', ...WITH_TEST_FILES])('release %s', (release) => {
   test.each([
@@ -129,6 +129,15 @@ describe.each(WITH_TEST_FILES)('a test file of release %s', (release) => {
     expect(output).toContain('Duplicate');
     expect(exitCode).toBe(1);
   });
+});
+
+test.each([
+  ['once', 0],
+  ['twice', 1],
+])('release 6c15fc84: the invariant of the run %s is checked again', async (name, code) => {
+  const project = unpack('6c15fc84', 'project');
+  const { exitCode, output } = await runUmpire(project, ['check', `runs/${name}`, '--trust']);
+  expect(exitCode, output).toBe(code);
 });
 
 describe('release 5786800', () => {
