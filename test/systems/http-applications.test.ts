@@ -45,7 +45,7 @@ test('a query may wait for a table that the nodes create after they listen', asy
 describe('a broken application gets a violation', () => {
   test('with the time at which a row that remains has appeared', async () => {
     const invariants = {
-      rule: { eventuallyEmpty: "SELECT 'open' FROM orders WHERE id = 7 AND NOT shipped" },
+      rule: { eventuallyEmpty: "SELECT 'open' FROM orders WHERE id = 1007 AND NOT shipped" },
     };
     const { checks } = await simulateRow({
       ...QUIET,
@@ -61,7 +61,7 @@ describe('a broken application gets a violation', () => {
   test.each([
     ['checks, then inserts', {}, /^Duplicate: order \d+ .* took effect more than once/],
     ['oversells', {}, /^Invariant broken: the stock is never negative.*units=-\d/s],
-    ['skips a job', {}, /^Invariant broken: each order is shipped.*id=7.*order 7 by client/s],
+    ['skips a job', {}, /^Invariant broken: each order is shipped.*id=1007.*order 1007 by client/s],
     ['caches on each node', { hasPrices: true }, /^Stale read: getPrice of tea/],
   ])('%s', async (bug, more, expected) => {
     expect(textOf(await simulateRow({ ...QUIET, concurrency: 5, bug, ...more }))).toMatch(expected);
@@ -141,7 +141,7 @@ test('a query that returns no value of one kind of operation is a mistake, unles
 
 test('a kind of operation whose values all arrive late is no mistake', async () => {
   const exactlyOnce = `SELECT id % 100000 FROM orders
-    WHERE id < 100000 OR now() > pg_postmaster_start_time() + '6 s'`;
+    WHERE id < 100000 OR (id < 900000 AND now() > pg_postmaster_start_time() + '6 s')`;
   const invariants = { rule: { exactlyOnce } };
   const { verdict, sentence } = await simulateRow({ ...QUIET, hasGifts: true, invariants });
   expect(verdict, sentence).toBe('pass');

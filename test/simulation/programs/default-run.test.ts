@@ -119,18 +119,14 @@ test.each([
   expect(toldOf((await runOf(name, { timeLimitMs: 3000 })).result)).toMatch(sentence);
 });
 
-test.each([
-  'cured-patient',
-  'cured-never',
-  'cured-exempt',
-  'stays-silent',
-  'may-hang',
-  'gives-calls-up',
-])('%s is allowed to be stuck', async (name) => {
-  const { checks } = (await runOf(name, { timeLimitMs: 3000 })).result;
-  expect(checks.length).toBeGreaterThan(2);
-  expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
-});
+test.each(['cured-patient', 'cured-never', 'cured-exempt', 'stays-silent', 'may-hang'])(
+  '%s is allowed to be stuck',
+  async (name) => {
+    const { checks } = (await runOf(name, { timeLimitMs: 3000 })).result;
+    expect(checks.length).toBeGreaterThan(2);
+    expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+  },
+);
 
 test('--without must leave a fault of --nemesis', () => {
   expect(() => parseRunOptions({ nemesis: 'kill', without: 'kill' })).toThrow('leaves out all');

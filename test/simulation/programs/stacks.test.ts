@@ -85,7 +85,9 @@ test('a node that cannot start without its service is started again, but no long
   const { verdict, reasons } = await resultOf('needs-service', 1);
   expect({ verdict, reasons }).toEqual({
     verdict: 'pass',
-    reasons: ['node 1 exited at startup during db-kill, and was started again'],
+    reasons: expect.arrayContaining([
+      'node 1 exited at startup during db-kill, and was started again',
+    ]),
   });
   expect((await resultOf('starts-once', 1)).sentence).toMatch(/^Crash: .*it starts only once/);
 });

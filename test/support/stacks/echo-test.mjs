@@ -85,8 +85,7 @@ export const workloads = [
   workload('stays-silent', 'deaf', { script: [{ fault: 'db-reset', target: 1 }], final: [{ f: 'echo', value: 1 }] }, { kind: (id) => ({ progress: id !== 1 }) }),
   workload('hanging', 'forgets-calls', lost),
   workload('may-hang', 'forgets-calls', { ...lost, mayHang: ['echo'] }),
-  workload('gives-calls-up', 'forgets-calls', { ...lost, timeoutMs: 1000 }),
-  workload('must-end', 'forgets-calls', { ...lost, timeoutMs: 1000, mayHang: [] }),
+  workload('must-end', 'forgets-calls', { ...lost, timeoutMs: 1000 }),
   workload('lease', 'none', counting, { faults: ['delay'] }),
   workload('stalled', 'none', {
     progressMs: 2500,

@@ -34,7 +34,7 @@ export const workloads = [
   adding('throws', '', { draw: (_, id) => ({ f: ['add', 'overdraw', 'refuse'][id % 3], value: id }) }),
   adding('misspelt', '', { draw: () => ({ f: 'ad' }) }),
   adding('nan', '', { draw: () => ({ f: 'nan' }) }),
-  adding('hangs', '', { draw: (_, id) => ({ f: 'hang', value: id }) }),
+  adding('hangs', '', { draw: (_, id, { client }) => ({ f: 'hang', value: client === 0 && id <= 5 ? 1 : 0 }) }),
   adding('lag', 'lag', queue),
   adding('impatient', 'lag', { ...queue, catchUpMs: 10_000 }),
   adding('settles', 'lag', { ...queue, settleMs: 60_000 }),

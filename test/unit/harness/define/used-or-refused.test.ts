@@ -112,7 +112,9 @@ describe('an operation that returns nothing', () => {
   });
 
   test('is a write if `reads` does not list it', async () => {
-    expect(await sentenceOf({ operations: { deposit() {} }, reads: [], check }, {})).toMatch(PASSED);
+    expect(await sentenceOf({ operations: { deposit() {} }, reads: [], check }, {})).toMatch(
+      PASSED,
+    );
   });
 
   test('is a read if it returns something at other times', async () => {
