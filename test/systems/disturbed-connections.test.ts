@@ -73,9 +73,11 @@ test('a harness that stands still for longer than the limit of progress blames n
     output += chunk;
   });
   child.stderr.on('data', (chunk) => {
-    if (!String(chunk).includes('the clients work')) return;
-    child.kill('SIGSTOP');
-    setTimeout(() => child.kill('SIGCONT'), 3000);
+    // The harness runs in a second process, which has a network namespace of its own.
+    const [, pid] = /the clients work in (\d+)/.exec(String(chunk)) ?? [];
+    if (pid === undefined) return;
+    process.kill(Number(pid), 'SIGSTOP');
+    setTimeout(() => process.kill(Number(pid), 'SIGCONT'), 3000);
   });
   const [code] = await once(child, 'close');
   expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('was stalled') });

@@ -1,13 +1,6 @@
 /** Broken connections and services, with real processes. */
 import { execFileSync, spawn } from 'node:child_process';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
@@ -63,10 +56,9 @@ test('kill -9 of a run with PostgreSQL leaves no folder and no shared memory', a
   onTestFinished(() => void harness.kill('SIGKILL'));
   // The seventh line of this file names the segment, and the eighth the state of the server.
   const serverLines = () =>
-    readdirSync(temporary)
-      .map((world) => join(temporary, world, 'server-1/data/main/postmaster.pid'))
-      .filter((file) => existsSync(file))
-      .flatMap((file) => readFileSync(file, 'utf8').split('\n'));
+    globSync(join(temporary, '*/*/server-1/data/main/postmaster.pid')).flatMap((file) =>
+      readFileSync(file, 'utf8').split('\n'),
+    );
   await expect.poll(() => serverLines()[7]).toContain('ready');
   const segment = serverLines()[6].trim().split(/ +/)[1];
   const segments = () => readFileSync('/proc/sysvipc/shm', 'utf8').split('\n');

@@ -93,7 +93,7 @@ export const workloads = [
     operations: {
       // Each call that is under way in the stall times out, and so do those of the next moments.
       echo(self, operation) {
-        if (operation.value === 1e9 + 26) console.error('the clients work');
+        if (operation.value === 1e9 + 26) console.error(`the clients work in ${process.pid}`);
         return operation.value > 1e9 + 25 && operation.value < 1e9 + 41 ? new Promise(() => {}) : call(self, operation);
       },
     },

@@ -65,8 +65,6 @@ async function holdNamespaces(
 let harnessNetwork: GuardedNetwork | undefined;
 
 async function openNamespaces(folder: string, allowed: AllowedAddresses): Promise<Namespaces> {
-  // The path of an ordinary user lacks the folders of `ip` and `nft`.
-  if (!process.env.PATH?.endsWith(':/usr/sbin:/sbin')) process.env.PATH += ':/usr/sbin:/sbin';
   const { tunnel, sockets } = await outside();
   const exit = { tunnel, allowed: allowed.tcp };
   // The disks of nodes are mounted later, by the harness.

@@ -4,7 +4,7 @@
  * cleaned up, not even after `kill -9`.
  */
 
-import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { exitWith } from '../../../build/early-exit.ts';
@@ -100,13 +100,11 @@ export async function enterNewNamespaces(): Promise<never> {
       obstacle.why,
     );
   }
-  // The last one is the pipe that ends with this process.
-  return await runAgain(unshared(unshareOptions(), INIT), [
-    'inherit',
-    'inherit',
-    'inherit',
-    'pipe',
-  ]);
+  return await runAgain(unshared(unshareOptions(), INIT), {
+    // The last one is the pipe that ends with this process.
+    stdio: ['inherit', 'inherit', 'inherit', 'pipe'],
+    env: withSystemPrograms(),
+  });
 }
 
 /** Runs the same command line again with a network and mounts of its own, but with the process ids of the host. */
@@ -123,15 +121,12 @@ const unshared = (options: readonly string[], init: string): string[] => [
 ];
 
 /** Runs the same command line again behind `launcher`, and ends this process with its exit code. */
-export function runAgain(
-  launcher: readonly string[],
-  stdio: StdioOptions = 'inherit',
-): Promise<never> {
+export function runAgain(launcher: readonly string[], options: SpawnOptions = {}): Promise<never> {
   const own = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   const [program = '', ...args] = [...launcher, ...own];
   const child = spawn(program, args, {
-    stdio,
-    env: withSystemPrograms(),
+    stdio: 'inherit',
+    ...options,
     // In a group of its own, so that a signal from the terminal arrives once.
     detached: true,
   });
@@ -171,7 +166,7 @@ function unshareOptions(): readonly string[] {
 }
 
 /** The path of an ordinary user lacks the folders in which `ip` and many servers are. */
-function withSystemPrograms(): NodeJS.ProcessEnv {
+export function withSystemPrograms(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` };
 }
 

@@ -5,7 +5,7 @@ import type { Support } from '../../interfaces/primitives.ts';
 import { installAdvice } from '../../support/install-advice.ts';
 import { BREAK_TRIAL } from '../real/filter-rules.ts';
 import { netemCommands } from '../real/netem.ts';
-import { tryInNamespaces } from './enter.ts';
+import { tryInNamespaces, withSystemPrograms } from './enter.ts';
 
 /** Commands of nft for the receiver. They replace the earlier loss from this sender. */
 export function lossRules(sender: number, hardwareAddress: string, percent: number): string {
@@ -25,8 +25,12 @@ export const toolPids = new Set<number | undefined>();
 /** Resolves with the output of the tool, and rejects with its complaint. */
 export function runTool([program = '', ...args]: readonly string[], input = ''): Promise<string> {
   return new Promise((ended, failed) => {
-    const tool = execFile(program, args, { timeout: 10_000 }, (error, stdout, stderr) =>
-      error === null ? ended(stdout) : failed(new Error(stderr.trim() || error.message)),
+    const tool = execFile(
+      program,
+      args,
+      { timeout: 10_000, env: withSystemPrograms() },
+      (error, stdout, stderr) =>
+        error === null ? ended(stdout) : failed(new Error(stderr.trim() || error.message)),
     );
     toolPids.add(tool.pid);
     tool.on('close', () => toolPids.delete(tool.pid));
