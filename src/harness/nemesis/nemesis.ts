@@ -111,7 +111,7 @@ export class Nemesis {
     const ledger = new Ledger();
     const clock = new PlanClock(world);
     const victims = new Victims({
-      hasOwnTargets: plan.file !== undefined && workload?.script !== undefined,
+      script: plan.file === undefined ? undefined : workload?.script,
       plan,
       world,
       system,

@@ -7,6 +7,7 @@ import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { observerOf } from '../interfaces/observer.ts';
 import { primitives } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
+import type { Workload } from '../interfaces/workload.ts';
 import type { World } from '../interfaces/world.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
 import { groupsLedIn, probeModes } from '../world/shared/ensemble.ts';
@@ -39,8 +40,8 @@ interface Cluster {
   readonly ledger: Ledger;
   /** The nodes that take faults. */
   readonly exposed: readonly number[];
-  /** True if the script of a test file has chosen the targets. */
-  readonly hasOwnTargets?: boolean;
+  /** The script of a test file. */
+  readonly script?: Workload['script'];
   /** Fires when the workload is over. */
   readonly over: Signal;
 }
@@ -76,10 +77,22 @@ export class Victims {
     }
     const candidates = running.length === 0 ? exposed : running;
     if (pick === 'leader' || pick === 'follower' || pick === 'primary')
-      return yield* this.#findRole(pick, candidates, prng);
+      return yield* this.#findRole(pick, candidates, prng, this.#namedTarget(id) === pick);
     const wanted = { any: undefined, reporter, partner: this.#partners.get(reporter) }[pick];
     const isThere = wanted !== undefined && candidates.includes(wanted);
     return { victims: [isThere ? wanted : prng.pick(candidates)] };
+  }
+
+  /** A step without a target gets a generated one, which is only a preference. The id `s2.1` is the first step during the second. */
+  #namedTarget(id: string): unknown {
+    let steps = this.#cluster.script;
+    let target: unknown;
+    for (const number of id.slice(1).split('.')) {
+      const step = steps?.[Number(number) - 1];
+      steps = step?.during;
+      target = step?.target;
+    }
+    return target;
   }
 
   /** Chooses any node if none has the role in time. */
@@ -87,8 +100,9 @@ export class Victims {
     pick: 'leader' | 'follower' | 'primary',
     candidates: readonly number[],
     prng: Prng,
+    isNamed: boolean,
   ): Task<Chosen> {
-    const { world, over, hasOwnTargets } = this.#cluster;
+    const { world, over } = this.#cluster;
     const role = pick === 'primary' ? 'leader' : pick;
     const deadlineNs = world.nowNs() + FIND_ROLE_MS * 1e6;
     for (;;) {
@@ -105,7 +119,7 @@ export class Victims {
       const isLeaderless = responses.some(({ mode }) => mode === 'equal');
       if (isLeaderless && pick === 'primary') return { victims: candidates.slice(0, 1) };
       if (isLeaderless || world.nowNs() >= deadlineNs || over.hasFired)
-        return { victims: [prng.pick(candidates)], ...(hasOwnTargets && { lackedRole: role }) };
+        return { victims: [prng.pick(candidates)], ...(isNamed && { lackedRole: role }) };
       yield* sleep(world, FIND_RETRY_MS);
     }
   }

@@ -21,8 +21,11 @@ function check(operations) {
     assert(completion?.type !== 'ok' || completion.value === `${invoke.value}`, 'a reply is wrong');
 }
 
-function workload(name, BUG, more = {}, { faults, ...system } = {}) {
-  const db = service({ program: ({ host, port }) => ({ command: node('echo.mjs', host, port) }), ...(faults && { faults }) });
+/** The server has no state to lose, so a default run may kill it. */
+const FAULTS = 'reset lose-reply cut delay kill power-loss close truncate fragment half-open sigterm pause late-reply blackhole'.split(' ');
+
+function workload(name, BUG, more = {}, { faults = FAULTS, ...system } = {}) {
+  const db = service({ program: ({ host, port }) => ({ command: node('echo.mjs', host, port) }), faults });
   const program = ({ host, ports }, _, used) => ({
     command: node('echo-client.mjs', host, ports.http, used.db.host, used.db.port),
     environment: { BUG },
