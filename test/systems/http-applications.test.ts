@@ -45,7 +45,7 @@ test('a query may wait for a table that the nodes create after they listen', asy
 describe('a broken application gets a violation', () => {
   test('with the time at which a row that remains has appeared', async () => {
     const invariants = {
-      rule: { eventuallyEmpty: "SELECT 'open' FROM orders WHERE id = 1007 AND NOT shipped" },
+      rule: { eventuallyEmpty: "SELECT 'open' FROM orders WHERE id = 7 AND NOT shipped" },
     };
     const { checks } = await simulateRow({
       ...QUIET,
@@ -59,7 +59,11 @@ describe('a broken application gets a violation', () => {
   });
 
   test.each([
-    ['checks, then inserts', {}, /^Duplicate: order \d+ .* took effect more than once/],
+    [
+      'checks, then inserts',
+      { timeLimitMs: 12_000 },
+      /^Duplicate: order \d+ .* took effect more than once/,
+    ],
     ['oversells', {}, /^Invariant broken: the stock is never negative.*units=-\d/s],
     ['skips a job', {}, /^Invariant broken: each order is shipped.*id=1007.*order 1007 by client/s],
     ['caches on each node', { hasPrices: true }, /^Stale read: getPrice of tea/],

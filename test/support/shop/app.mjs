@@ -53,5 +53,5 @@ if (BUG === 'seeds twice') {
 if (BUG === 'migrates late') setTimeout(() => void pool.query('CREATE TABLE IF NOT EXISTS late ()').catch(() => {}), 1500);
 createServer((request, response) => void respond(request, response)).listen(Number(PORT), HOST);
 
-const skipped = BUG === 'skips a job' ? 'AND id <> 1007' : '';
+const skipped = BUG === 'skips a job' ? 'AND id % 1000 <> 7' : '';
 setInterval(() => void pool.query(`UPDATE orders SET shipped = true WHERE NOT shipped ${skipped}`).catch(() => {}), 700);
