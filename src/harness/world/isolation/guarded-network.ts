@@ -122,7 +122,9 @@ export class GuardedNetwork implements NetworkGuard {
     );
     await this.#run(['nft', flushes.join('; ')]);
     const accepted = elementsIn(listed, 'accepted');
+    // Nothing can listen at port 0. Redis connects to it during a fault that makes it a replica of no server.
     const ofHost = elementsIn(listed, 'refused')
+      .filter((port) => port !== '0')
       .filter((port) => !accepted.includes(port) && !ownPorts.has(Number(port)))
       .map((port) => `${LOOPBACK}:${port}`);
     return [...names, ...blockedIn(listed), ...ofHost];
