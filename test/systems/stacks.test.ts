@@ -67,7 +67,7 @@ test('kill -9 of a run with PostgreSQL leaves no folder and no shared memory', a
   harness.kill('SIGKILL');
   const left = () => readdirSync(temporary).filter((name) => name.startsWith('umpire-'));
   await expect.poll(left, { timeout: 20_000 }).toEqual([]);
-  expect(isShared()).toBe(false);
+  await expect.poll(isShared, { timeout: 20_000 }).toBe(false);
 });
 
 test('payments/lost-update.ts shows its bug', async () => {

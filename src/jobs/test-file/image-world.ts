@@ -14,6 +14,7 @@ import { ContainerWorld } from '../../harness/world/container/container-world.ts
 import { type Engine, findEngine } from '../../harness/world/container/docker.ts';
 import { type OpenEngine, openEngine } from '../../harness/world/container/open-engine.ts';
 import { requireImage } from '../../harness/world/container/user-image.ts';
+import { hostMounts } from '../../harness/world/isolation/enter-isolation.ts';
 import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
 
@@ -67,7 +68,7 @@ export async function makeImageWorld(
     serverOf,
     clockMissing: 'the harness cannot move the clock of a program in an image',
   });
-  return new ContainerWorld({ ...options, host });
+  return new ContainerWorld({ ...options, host, diskLauncher: hostMounts() });
 }
 
 /** A job of many runs prints each warning once. */

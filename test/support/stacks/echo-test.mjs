@@ -91,6 +91,7 @@ export const workloads = [
   workload('must-end', 'forgets-calls', { ...lost, timeoutMs: 1000 }),
   workload('lease', 'none', counting, { faults: ['delay'] }),
   workload('stalled', 'none', {
+    mayHang: ['echo'],
     progressMs: 2500,
     timeoutMs: 200,
     operations: {

@@ -18,9 +18,14 @@ read -r _
 umount -i -n -c -f -l "$1"
 `;
 
-/** `directory`: without symbolic links. Resolves with the function that unmounts. */
-export async function mount(device: number, directory: string): Promise<() => Promise<void>> {
-  const guard = spawn('sh', ['-c', GUARD, 'sh', directory], {
+/** `directory`: without symbolic links. `launcher` enters the mount namespace. Resolves with the function that unmounts. */
+export async function mount(
+  device: number,
+  directory: string,
+  launcher: readonly string[] = [],
+): Promise<() => Promise<void>> {
+  const [program = '', ...args] = [...launcher, 'sh', '-c', GUARD, 'sh', directory];
+  const guard = spawn(program, args, {
     stdio: ['pipe', 'pipe', 'pipe', device],
     detached: true,
   });

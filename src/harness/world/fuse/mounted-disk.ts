@@ -16,6 +16,23 @@ const asideOf = (directory: string): string => `${directory}.plain`;
 /** A long answer may need several turns of the disk's event loop. */
 const WAKE_EVERY_MS = 100;
 
+/** Two mounts of one device show the same file system. */
+async function mountAll(
+  device: number,
+  directory: string,
+  alsoIn: readonly string[] | undefined,
+): Promise<() => Promise<void>> {
+  const unmount = await mount(device, directory);
+  if (alsoIn === undefined) return unmount;
+  try {
+    const unmountOther = await mount(device, directory, alsoIn);
+    return () => unmountOther().finally(unmount);
+  } catch (error) {
+    await unmount();
+    throw error;
+  }
+}
+
 export class MountedDisk {
   readonly directory: string;
   /** Set when the disk process has ended. */
@@ -24,18 +41,19 @@ export class MountedDisk {
   readonly #unmount: () => Promise<void>;
   readonly #waiting: { resolve(result: unknown): void; reject(error: Error): void }[] = [];
 
-  /** The files that are in the directory now are durable. */
+  /** The files that are in the directory now are durable. `alsoIn` enters another mount namespace that gets the disk too. */
   static async open(
     path: string,
     rules: CrashRules,
     program = diskProgram(),
+    alsoIn?: readonly string[],
   ): Promise<MountedDisk> {
     const directory = realpathSync(path);
     const device = openSync(FUSE_DEVICE, 'r+');
     try {
       renameSync(directory, asideOf(directory));
       mkdirSync(directory);
-      const unmount = await mount(device, directory).catch((error: unknown) => {
+      const unmount = await mountAll(device, directory, alsoIn).catch((error: unknown) => {
         renameSync(asideOf(directory), directory);
         throw error;
       });

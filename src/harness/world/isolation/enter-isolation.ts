@@ -42,6 +42,10 @@ export async function outside(): Promise<Outside> {
   return { tunnel: join(folder, 'tunnel'), sockets };
 }
 
+/** For a harness of the process world: a command that enters the host's mount namespace, from which containers get their mounts. */
+export const hostMounts = (): readonly string[] | undefined =>
+  isIsolated() ? ['nsenter', `--target=${process.ppid}`, '--mount', '--'] : undefined;
+
 const reached = new Set([0]);
 
 /** Lets an isolated harness connect to these ports of the host's loopback, such as those that Docker has published. It skips port 0. */

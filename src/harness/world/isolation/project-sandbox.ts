@@ -27,12 +27,21 @@ import { hideSockets, mountNames, mountOverlay } from './private-mounts.ts';
 import { changedSince, copyProject, isWithin, projectRootOf } from './project-copy.ts';
 import { forward } from './tunnel.ts';
 
-/** Keeps the namespaces until its pipe from the harness ends. Then it kills the processes that are left in them, such as daemons. */
+/**
+ * Keeps the namespaces until its pipe from the harness ends. Then it kills the processes that are left in them, such as daemons. It first
+ * gives the watchdogs time to stop their servers, because they also remove the shared memory.
+ */
 const HOLD = `command -v nsenter
 read -r _
-for path in /proc/[0-9]*; do
-  if [ "$path" != /proc/$$ ] && [ "$path/ns/mnt" -ef /proc/$$/ns/mnt ]; then kill -9 "\${path#/proc/}"; fi
-done`;
+list() {
+  left=
+  for path in /proc/[0-9]*; do
+    if [ "$path" != /proc/$$ ] && [ "$path/ns/mnt" -ef /proc/$$/ns/mnt ]; then left="$left \${path#/proc/}"; fi
+  done
+  [ -n "$left" ]
+}
+for _ in 1 2 3 4; do list && sleep 1; done
+list && kill -9 $left`;
 
 interface Namespaces {
   readonly pid: number;

@@ -6,7 +6,10 @@
 
 import type { Support } from '../../interfaces/primitives.ts';
 import type { System } from '../../interfaces/system.ts';
+import { NO_RIGHT_TO_MOUNT } from '../fuse/mount.ts';
 import { ChildWorld, childSupport } from '../real/child-world.ts';
+import { asOrdinaryUser } from '../real/node-user.ts';
+import { diskSupport } from '../real/real-disks.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
 import { requireWorld } from '../shared/platform.ts';
@@ -42,7 +45,12 @@ export class ProcessWorld extends ChildWorld {
   }
 
   protected listSupport(): Support {
-    return processSupport(this.options.system, this.options.cluster.keepsClientPorts === 1);
+    const { system, cluster, sandbox } = this.options;
+    const support = processSupport(system, cluster.keepsClientPorts === 1);
+    // The root of a user namespace could mount a disk, but not for the container of a service.
+    const isIsolated = sandbox !== undefined && sandbox.whyOpen === undefined;
+    const isOrdinary = isIsolated && asOrdinaryUser().length > 0;
+    return isOrdinary ? { ...support, ...diskSupport(NO_RIGHT_TO_MOUNT) } : support;
   }
 
   protected async prepare(): Promise<{ servers: readonly ServerProcess[]; network: PeerLinks }> {

@@ -21,6 +21,8 @@ interface DiskSettings {
   readonly seed: string;
   readonly rules: CrashRules;
   readonly program: readonly string[] | undefined;
+  /** See `MountedDisk.open`. */
+  readonly alsoIn?: readonly string[] | undefined;
 }
 
 export class RealDisks implements DiskWitness {
@@ -35,10 +37,10 @@ export class RealDisks implements DiskWitness {
   /** After a failure too, `close` unmounts. */
   async open(
     users: readonly (DiskUser & { readonly dataDir: string })[],
-    { seed, rules, program }: DiskSettings,
+    { seed, rules, program, alsoIn }: DiskSettings,
   ): Promise<void> {
     for (const user of users) {
-      const mounted = await MountedDisk.open(user.dataDir, rules, program);
+      const mounted = await MountedDisk.open(user.dataDir, rules, program, alsoIn);
       const prng = prngStream(seed, `real-disk/${user.node}`);
       this.#disks.set(user.node, new NodeDisk(mounted, user, prng, this.#report));
     }

@@ -99,6 +99,8 @@ export interface RealWorldOptions {
   readonly diskProgram?: readonly string[];
   /** The same for the proxies in the namespace of a node. */
   readonly interceptorProgram?: readonly string[];
+  /** Present if the nodes do not see the mounts of the harness: a command that enters their mount namespace. */
+  readonly diskLauncher?: readonly string[] | undefined;
   /** For processes that leave shared memory behind when they are killed: the script of `Watchdog` that removes it. */
   readonly removeSharedMemory?: string | undefined;
   /** For a test file: all its programs on this host run in it. */
@@ -355,14 +357,19 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   async #prepareDisks(ensemble: Ensemble): Promise<Ensemble> {
     if (!this.#needsDisks) return ensemble;
-    const { seed, system, diskProgram: program } = this.#options;
+    const { seed, system, diskProgram: program, diskLauncher: alsoIn } = this.#options;
     const users = ensemble.servers.map(({ node, dataDir, log }) => ({
       node,
       dataDir,
       inject: (injection: LifeInjection, done: Done) => this.#changeLife(injection, done),
       note: (text: string) => log.add(`INFO umpire: ${text}`),
     }));
-    await this.#disks.open(users, { seed, rules: diskRulesOf(system) ?? 'ordered', program });
+    await this.#disks.open(users, {
+      seed,
+      rules: diskRulesOf(system) ?? 'ordered',
+      program,
+      alsoIn,
+    });
     return ensemble;
   }
 
