@@ -112,7 +112,7 @@ test('a scheduler that may not be executed is refused with the error of the syst
 });
 
 test('the C files compile without a warning', () => {
-  for (const words of ['scheduler', 'library', 'installer'].map(buildOf)) {
+  for (const words of ['scheduler', 'library', 'installer', 'fixed-clock'].map(buildOf)) {
     const { status, stderr } = spawnSync('cc', [...words, '-o', join(newFolder(), 'out')], {
       cwd: C_FOLDER,
       encoding: 'utf8',
