@@ -32,7 +32,8 @@ export class ServerErrors {
   }
 
   succeeded({ node, f, time }: HistoryEntry): void {
-    this.#readyNs.getOrInsert(`${node} ${f}`, time);
+    const key = `${node} ${f}`;
+    if (!this.#readyNs.has(key)) this.#readyNs.set(key, time);
   }
 
   add(invoke: HistoryEntry, error: ServerError): void {

@@ -20,7 +20,7 @@ if (app.afterPause !== undefined) {
 }
 
 const insert = (id) => pool.query('INSERT INTO orders VALUES ($1) ON CONFLICT DO NOTHING', [id]);
-const later = (work) => setTimeout(work, app.lateMs);
+const later = (work) => setTimeout(() => void work(), app.lateMs);
 
 async function store(id) {
   if (app.drops >= ++count) return;
@@ -57,4 +57,5 @@ async function handle({ url, method, headers }, response) {
 }
 
 if (app.heartbeatMs) setInterval(() => insert(-Math.floor(performance.now())), app.heartbeatMs);
-setTimeout(() => createServer((...both) => handle(...both).catch(() => both[1].writeHead(503).end())).listen(PORT, HOST), app.startMs ?? 0);
+const server = createServer((request, response) => void handle(request, response).catch(() => response.writeHead(503).end()));
+setTimeout(() => server.listen(PORT, HOST), app.startMs ?? 0);

@@ -24,7 +24,7 @@ export async function mount(
   directory: string,
   launcher: readonly string[] = [],
 ): Promise<() => Promise<void>> {
-  const [program = '', ...args] = [...launcher, 'sh', '-c', GUARD, 'sh', directory];
+  const [program, ...args] = [...launcher, 'sh', '-c', GUARD, 'sh', directory];
   const guard = spawn(program, args, {
     stdio: ['pipe', 'pipe', 'pipe', device],
     detached: true,

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 const { PAYMENT_KEY, FIXED, HOST, PORT } = process.env;
 writeFileSync('settings.bin', `\0${PAYMENT_KEY}\0`);
 
-createServer(async (request, response) => {
+async function respond(request, response) {
   const body = JSON.parse(await text(request));
   console.log(PAYMENT_KEY, `FIXED=${FIXED}`, JSON.stringify([body, request.headers]));
   response.setHeader('content-type', 'application/json');
@@ -18,4 +18,5 @@ createServer(async (request, response) => {
   const isWrong = FIXED !== '1' && body.id > 2 && body.key === PAYMENT_KEY;
   const { authorization, cookie } = request.headers;
   response.end(JSON.stringify({ key: isWrong ? 'none' : PAYMENT_KEY, authorization, cookie }));
-}).listen(Number(PORT), HOST);
+}
+createServer((request, response) => void respond(request, response)).listen(Number(PORT), HOST);
