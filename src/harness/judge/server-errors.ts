@@ -12,7 +12,7 @@ import { lastWordOf } from '../output/last-words.ts';
 import type { Recording } from '../recording/recording.ts';
 
 /** A node may log an error after it has responded, and its output takes a moment to arrive. */
-const LOGGED_WITHIN_NS = 200e6;
+export const LOGGED_WITHIN_NS = 200e6;
 const STORY_LINES = 30;
 const ERROR_CHARACTERS = 300;
 

@@ -24,6 +24,6 @@ export function withoutSecrets<Run extends object>(run: Run, given: Plan): Run {
 }
 
 /** `stored` is the plan of a test file, or a part of its run. A system notes its secrets when it is asked for a node's program. */
-export function withSecrets<Stored>(stored: Stored, { file }: Plan, { system }: Runnable): Stored {
-  return file === undefined ? stored : revealed(stored, () => sampleVariables(system));
+export function withSecrets<Stored>(stored: Stored, { file }: Plan, workload: Runnable): Stored {
+  return file === undefined ? stored : revealed(stored, () => sampleVariables(workload.system));
 }

@@ -3,6 +3,7 @@ import { shortened } from '../../base/plain-text.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { factsOf } from '../../harness/facts/facts.ts';
 import type { ServerExit } from '../../harness/interfaces/world.ts';
+import { LOGGED_WITHIN_NS } from '../../harness/judge/server-errors.ts';
 import { tracebacksIn } from '../../harness/output/python-traceback.ts';
 import type { Recording } from '../../harness/recording/recording.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
@@ -30,12 +31,11 @@ export function tracesOf({ result, recording }: FinishedRun): Trace[] {
   const { time, kind, nodes = [], story, entries } = anomaly;
   const [node] = nodes;
   if (time === undefined) return [];
-  if (story !== undefined) return [{ frames: story, time }];
-  if (node === undefined) return [];
-  if (kind.startsWith('stuck-')) {
+  if (node !== undefined && (kind.startsWith('stuck-') || kind === 'server-error')) {
     const since = recording.history[entries[0] ?? -1]?.time ?? time;
-    return tracesOfErrors(printedBy(recording, node, since, time), time);
+    return tracesOfErrors(printedBy(recording, node, since, time + LOGGED_WITHIN_NS), time);
   }
+  if (story !== undefined) return [{ frames: story, time }];
   const isExit = kind === 'server-crashed' || kind === 'server-ended';
   const exit = recording.exits.find((one) => one.node === node && one.time === time);
   return isExit && exit !== undefined ? tracesOfExit(recording, exit) : [];
