@@ -27,7 +27,11 @@ const FILES = {
 };
 const REQUESTS = "requests: { touch: { method: 'POST', path: '/' } }";
 
-async function run(world, members, { operations = REQUESTS, canIsolate = true } = {}) {
+async function run(
+  world,
+  members,
+  { operations = REQUESTS, canIsolate = true, prepare = ':' } = {},
+) {
   const outer = scratchFolder();
   const folder = join(outer, 'project');
   mkdirSync(folder);
@@ -46,7 +50,8 @@ async function run(world, members, { operations = REQUESTS, canIsolate = true } 
   if (!canIsolate)
     writeFileSync(join(outer, 'unshare'), 'echo denied >&2; exit 1', { mode: 0o755 });
   const environment = { SOCKET: join(outer, 'database.sock'), UMPIRE_NAMED_VARIABLES: 'SOCKET' };
-  const wrapper = [...WITH_MOCKS, 'env', `PATH=${outer}:${process.env.PATH}`];
+  const preparing = ['sh', '-ec', `${prepare}; exec "$@"`, 'sh'];
+  const wrapper = [...WITH_MOCKS, ...preparing, 'env', `PATH=${outer}:${process.env.PATH}`];
   const argv = ['test', 'umpire.mjs', '--world', world, ...QUICK];
   const { exitCode, output } = await runDecided(folder, argv, environment, wrapper);
   expect(exitCode, output).toBe(0);
@@ -71,6 +76,16 @@ test('nodes in the namespace world', async () => {
   const { output, reached } = await run('namespace', "command: 'node node.mjs'");
   expect(reached).toEqual(allowedFor('node'));
   expect(output).toMatch(BLOCKED);
+}, 120_000);
+
+test('a read-only mount in the project is visible, and the project is not copied for it', async () => {
+  const prepare =
+    'mkdir vendor; mount -t tmpfs none vendor; touch vendor/a; mount -o remount,ro vendor';
+  // In a copy, Umpire would replace the path in a variable, so the variable lacks its first slash.
+  const command = 'test -e vendor/a && test "$(pwd -P)" = "/$ORIGINAL" && exec node node.mjs';
+  const members = `command: '${command}', environment: { ORIGINAL: import.meta.dirname.slice(1) }`;
+  const { reached } = await run('process', members, { prepare });
+  expect(reached).toEqual(allowedFor('node'));
 }, 120_000);
 
 test.for([

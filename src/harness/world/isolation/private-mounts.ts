@@ -95,12 +95,16 @@ export function hideSockets(
   );
 }
 
-function mountPoints(): string[] {
+/** Whether each mount is read-only, by its path. Of several mounts at one path, the last is visible. */
+function mountPoints(): Map<string, boolean> {
   const unescaped = (_: string, code: string): string =>
     String.fromCharCode(Number.parseInt(code, 8));
-  return readFileSync('/proc/self/mounts', 'utf8')
-    .split('\n')
-    .map((line) => (line.split(' ')[1] ?? '').replace(/\\(\d{3})/g, unescaped));
+  const points = new Map<string, boolean>();
+  for (const line of readFileSync('/proc/self/mounts', 'utf8').trimEnd().split('\n')) {
+    const [, path = '', , options = ''] = line.split(' ');
+    points.set(path.replace(/\\(\d{3})/g, unescaped), options.startsWith('ro'));
+  }
+  return points;
 }
 
 export interface OverlayOptions {
@@ -119,16 +123,18 @@ export async function mountOverlay(
   { root, folder, passed, changes }: OverlayOptions,
 ): Promise<string | undefined> {
   const isBelow = (path: string): boolean => path !== root && isWithin(path, root);
-  const isHidden = (path: string): boolean =>
-    isBelow(path) && !passed.some((one) => isWithin(path, one));
-  // An overlay would hide the file systems that are mounted in the project.
-  if (root === '/' || mountPoints().some(isHidden)) return undefined;
+  const inner = [...mountPoints()].filter(
+    ([path]) => isBelow(path) && !passed.some((one) => isWithin(path, one)),
+  );
+  // An overlay hides the file systems that are mounted in the project. Only one that nobody can change may show through it.
+  if (root === '/' || inner.some(([, isReadOnly]) => !isReadOnly)) return undefined;
+  const shown = [...inner.map(([path]) => path).filter(existsSync), ...passed.filter(isBelow)];
   for (const name of ['lower', 'upper', 'work', 'merged']) mkdirSync(join(folder, name));
   chmodSync(join(folder, 'upper'), statSync(root).mode);
   const layers = changes === undefined ? 'lower' : `${relative(folder, changes)}:lower`;
   // Only the host's root may rename a folder of the lower layer.
   for (const option of ['redirect_dir=on', 'userxattr']) {
-    const words = [folder, root, `lowerdir=${layers},${option}`, ...passed.filter(isBelow)];
+    const words = [folder, root, `lowerdir=${layers},${option}`, ...shown];
     const isMounted = await runTool([...launcher, 'sh', '-c', OVERLAY, 'sh', ...words]).then(
       () => true,
       () => false,
