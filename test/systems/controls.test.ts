@@ -17,7 +17,7 @@ import {
   shareOf,
   troubleRows,
 } from '../support/controls/rows.ts';
-import { runRow, shrinkFaultsOf, simulateRow, writeTestFile } from '../support/controls/run.ts';
+import { runRow, shrinkRow, simulateRow, writeTestFile } from '../support/controls/run.ts';
 import { commandRows } from '../support/controls/verdict-rows.ts';
 import { sized } from '../support/setup/size.ts';
 
@@ -94,7 +94,9 @@ describe.for(applicationRows.map((row) => [row.bug, row]))('a program that %s', 
 
 test('a kill after a rare write shrinks to the kinds of writes that it needs', async () => {
   const row = applicationRows.find(({ system }) => system === 'lease');
-  const { verdict, faults } = await shrinkFaultsOf({ ...row, timeLimitMs: 30_000 });
+  const hasManyFaults = ({ faults }) => faults.length > 3;
+  const { verdict, faults } = (await shrinkRow({ ...row, timeLimitMs: 30_000 }, hasManyFaults))
+    .result;
   expect(verdict).toBe('violation');
   expect(faults.length).toBeLessThanOrEqual(3);
   expect(faults.map(({ afterWrite }) => afterWrite)).toContain('db: setnx owner');

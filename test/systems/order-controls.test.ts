@@ -1,7 +1,7 @@
 /** The controls of web applications: a default setting decides each verdict. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { orderRow, orderRows, slowStartRow } from '../support/controls/order-rows.ts';
-import { simulateRow } from '../support/controls/run.ts';
+import { shrinkRow, simulateRow } from '../support/controls/run.ts';
 
 beforeEach(() => void vi.stubEnv('CI', ''));
 afterEach(() => void vi.unstubAllEnvs());
@@ -16,6 +16,17 @@ test('the faults and the clients wait for an application that restarts slowly', 
   expect(verdict, sentence).toBe('pass');
   expect(faults.length).toBeGreaterThan(2);
   expect(counts.add.ok).toBeGreaterThan(counts.add.fail);
+});
+
+test('shrinking keeps the idle time if late writes would look lost without it', async () => {
+  async function idleMsWith(app) {
+    const row = orderRow({ app: { drops: 1, ...app }, isSet: true, timeLimitMs: 300 });
+    const { plan, result } = await shrinkRow(row, (_, tries) => tries < 3);
+    expect(result.sentence).toMatch(/^Acknowledged write lost: 1 of/);
+    return plan.final.idleMs;
+  }
+  expect(await idleMsWith({ late: 'stores', lateMs: 120_000 })).toBeDefined();
+  expect(await idleMsWith({})).toBeUndefined();
 });
 
 test('faults between which no write succeeds are no pass', async () => {

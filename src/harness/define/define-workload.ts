@@ -114,8 +114,8 @@ export interface WorkloadDefinition<
   readonly catchUpMs?: number;
   /**
    * Use this instead of `catchUpMs` if the nodes need not agree. Umpire retries the final reads until `check` accepts the results, or until
-   * the system has made no progress for this many milliseconds. It also applies to `invariants`. A simulation always lets this whole
-   * time pass, and then checks the data again. Default: 16 minutes in a simulation, and otherwise 60,000, or `progressMs` if that is longer.
+   * the system has made no progress for this many milliseconds. It also applies to `invariants`. A simulation lets this whole
+   * time pass, and then checks the data again. Default: up to 16 minutes in a simulation, and otherwise 60,000, or `progressMs` if that is longer.
    */
   readonly settleMs?: number;
   /**
@@ -205,8 +205,6 @@ const textsRule = (what: string): Rule => [
 ];
 const DEFAULT_TIMEOUT_MS = 5000;
 const DEFAULT_QUIET_MS = 2000;
-/** It outlasts a sweep that runs every 15 minutes. */
-const DEFAULT_IDLE_MS = 16 * 60_000;
 const DEFAULT_PAUSE_MS = 20;
 const DEFAULT_SUCCESS_PERCENT = 5;
 const HTTP_FIRST_CALLS = { withinMs: 5000, mustSucceed: true, calmMs: 3000 };
@@ -448,7 +446,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     limits: {
       timeoutMs,
       pipeline,
-      idleMs: mayWorkLate ? (settleMs ?? catchUpMs ?? DEFAULT_IDLE_MS) : undefined,
+      idleMs: mayWorkLate ? (settleMs ?? catchUpMs ?? 'default') : undefined,
       firstCalls: http === undefined ? FIRST_CALLS : HTTP_FIRST_CALLS,
       progress:
         progressMs === 'never'

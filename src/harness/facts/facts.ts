@@ -50,6 +50,8 @@ interface Notes {
   /** The violation for which the workload phase ended early. */
   readonly decided: string;
   readonly unsettled: Unsettled;
+  /** The data of a simulation has still changed so many milliseconds after the wait for it began. */
+  readonly 'late-work': number;
   readonly invariant: Observation;
   /** A mistake in the test, for which the run ended before its first fault. */
   readonly mistake: string;

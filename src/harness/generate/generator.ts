@@ -16,6 +16,7 @@ import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.t
 import type { System } from '../interfaces/system.ts';
 import {
   hasTrialReads,
+  type Limits,
   operationsOf,
   type Workload,
   type WorkloadParams,
@@ -92,6 +93,10 @@ export interface PlanOptions {
 }
 
 const MODES_EVERY_MS = 1000;
+/** It outlasts a sweep that runs every 15 minutes. */
+const DEFAULT_IDLE_MS = 16 * 60_000;
+/** So a default run outlasts a sweep after five minutes, even if its idle time is expensive. */
+const IDLE_PER_TIME_LIMIT = 4;
 /** A round trip to a database in the same data centre takes under a millisecond. A slower link is a fault. */
 const DATABASE_LATENCY_MS = [0.05, 0.45] as const;
 
@@ -216,7 +221,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       ),
       ...(knobPrng && system.planner?.ending?.(cluster, params, stream('end'))),
       quietMs: final === undefined || hasTrialReads(final) ? undefined : final.quietMs,
-      idleMs: isSimulated ? limits?.idleMs : undefined,
+      ...(isSimulated && idleTimeOf(limits?.idleMs, timeLimitMs)),
       ...scenario?.final,
     }),
     modesEveryMs: scenario?.modesEveryMs,
@@ -231,6 +236,14 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   });
   const isTuned = scenario !== undefined && scenario.skipsTuning !== true;
   return (isTuned ? system.planner?.tune?.(plan) : undefined) ?? plan;
+}
+
+function idleTimeOf(
+  idleMs: Limits['idleMs'],
+  timeLimitMs: number,
+): Overrides<Pick<Plan['final'], 'idleMs' | 'minIdleMs'>> {
+  if (idleMs !== 'default') return { idleMs };
+  return { idleMs: DEFAULT_IDLE_MS, minIdleMs: IDLE_PER_TIME_LIMIT * timeLimitMs };
 }
 
 /** Only a workload has clients. The scenario has the behaviour of a lockstep run, or the name of a search. */

@@ -28,6 +28,8 @@ export interface CoreMachines extends RandomSimulation {
 /** Unchanged Node.js programs in a simulation. They are driven only once, and end a callback that does not return by themselves. */
 export interface ProgramMachines extends RandomSimulation, Bootstrapping {
   readonly kind: 'programs';
+  /** The number of events so far. It measures the work of the run, whatever the speed of the host. */
+  eventCount(): number;
   /** For Python nodes. It has to be called before they start. */
   stopInPdb(moment: Moment, stopped: () => void): void;
 }

@@ -74,7 +74,7 @@ export interface Limits {
   /** Present if each node has to respond, and each call has to end, while no fault is active. */
   readonly progress?: ProgressLimits | undefined;
   /** Present if the system may do its work late. A simulation lets so many milliseconds pass after the last operation. */
-  readonly idleMs?: number | undefined;
+  readonly idleMs?: number | 'default' | undefined;
   /** Present if each kind of operation has to work before the first fault of a default run. */
   readonly firstCalls?: FirstCalls | undefined;
 }

@@ -247,6 +247,8 @@ export interface Plan {
     readonly quietMs?: number;
     /** A simulation lets so much time pass after the last operation, so that late background work is checked too. */
     readonly idleMs?: number;
+    /** It may end that time after so long, if the system stays busy without requests. Default: `idleMs`. */
+    readonly minIdleMs?: number;
     /** A server stays down while the clients go on after the heal. The others must serve without it. */
     readonly missing?: number;
     /** So many clients end without closing their sessions, one after the other. Then all are quiet until these must have ended. */
@@ -402,6 +404,7 @@ const planSchema = object<Plan>({
     timeoutMs: millis,
     quietMs: millis.optional(),
     idleMs: millis.optional(),
+    minIdleMs: millis.optional(),
     missing: count.optional(),
     crashes: count.optional(),
   }),

@@ -29,6 +29,9 @@ const MIN_UPPER_MS = 300_000;
 /** Recorded operations make the history longer, so they are repeated less often than trial reads. */
 const REPEAT_MS = 2000;
 
+/** Work that is done later than this may be that of a batch job. */
+const LATE_MS = 1000;
+
 /** Follows the progress of a system that may still deliver writes, and decides when the wait for it ends. */
 export class Patience {
   readonly #run: RunContext;
@@ -39,6 +42,7 @@ export class Patience {
   readonly #missing: number[] = [];
   #progressNs: number;
   #changes = -1;
+  #hasSeenLateWork = false;
 
   constructor(run: RunContext, withinMs: number, idleMs = idleMsOf(run)) {
     this.#run = run;
@@ -52,15 +56,31 @@ export class Patience {
     return (this.#run.world.nowNs() - this.#startNs) / 1e6;
   }
 
+  #noteProgress(): void {
+    const { world, recorder } = this.#run;
+    this.#progressNs = world.nowNs();
+    if (this.#hasSeenLateWork || this.waitedMs < LATE_MS || idleMsOf(this.#run) === 0) return;
+    this.#hasSeenLateWork = true;
+    recorder.add({
+      process: 'nemesis',
+      type: 'info',
+      f: 'late-work',
+      value: Math.round(this.waitedMs),
+    });
+  }
+
   /** `violations` is undefined if the answers were not judged. `isChanged`: they differ from those of the last look. */
   isOver(violations: readonly CheckResult[] | undefined, isChanged: boolean): boolean {
-    if (violations?.length === 0) return true;
+    if (violations?.length === 0) {
+      this.#noteProgress();
+      return true;
+    }
     const { world, recorder } = this.#run;
     const missing = this.#missing;
     if (isChanged) this.#changes++;
     const lost = violations?.find(({ loss }) => loss)?.loss?.lost;
     const isCounted = lost !== undefined && missing.length > 0;
-    if (isCounted ? lost < Math.min(...missing) : isChanged) this.#progressNs = world.nowNs();
+    if (isCounted ? lost < Math.min(...missing) : isChanged) this.#noteProgress();
     if (lost !== undefined) missing.push(lost);
     const stillMs = (world.nowNs() - this.#progressNs) / 1e6;
     if (stillMs >= patienceMsOf(this.#withinMs, violations ?? [])) return true;

@@ -16,12 +16,21 @@ import {
   violationsWith,
 } from './trial-reads.ts';
 
-const LOOK_EVERY_MS = 30_000;
+const LOOK_EVERY_MS = 20_000;
+/** These take a few seconds of processor time. A system that polls a service many times a second uses them up within minutes. */
+const AFFORDABLE_EVENTS = 40_000;
+
+const eventsOf = ({ world: { machines } }: Run): number =>
+  machines.kind === 'programs' ? machines.eventCount() : 0;
 
 export function* checkAfterIdleTime(run: Run, invariants: Invariants): Task {
-  const { world, nemesis, progress, recorder } = run;
+  const { plan, world, nemesis, progress, recorder } = run;
   const sinceNs = recorder.entries.findLast(({ f }) => f === 'phase')?.time ?? 0;
-  const leftMs = (): number => idleMsOf(run) - (world.nowNs() - sinceNs) / 1e6;
+  const lastEvent = eventsOf(run) + AFFORDABLE_EVENTS;
+  const leftMs = (): number => {
+    const busyMs = eventsOf(run) > lastEvent ? plan.final.minIdleMs : undefined;
+    return Math.min(idleMsOf(run), busyMs ?? Infinity) - (world.nowNs() - sinceNs) / 1e6;
+  };
   const hasFinding = (): boolean =>
     run.hasFailed || nemesis.isDecided || progress?.isBroken === true || invariants.isViolated;
   if (leftMs() <= 0 || hasFinding() || violationsWith(run, []).length > 0) return;

@@ -139,6 +139,7 @@ export function* candidates(smallest: Smallest, lockstep?: Lockstep): Candidates
   const { search, phases = [] } = smallest.plan;
   if (search !== undefined) return yield* simplifyChoices(smallest, search.name);
   if (lockstep !== undefined) return yield* leaveOutSteps(smallest, lockstep);
+  yield* leaveOutIdleTime(smallest);
   // A default run has many faults, and most bugs show in a short run with one of them.
   if (phases.length > 0) yield* narrow(smallest);
   yield* endEarlier(smallest);
@@ -147,6 +148,13 @@ export function* candidates(smallest: Smallest, lockstep?: Lockstep): Candidates
   yield* leaveOutOperations(smallest);
   yield* leaveOutFaults(smallest);
   yield* endEarlier(smallest);
+}
+
+/** Idle time makes each candidate slower. It has to stay if the system works late, because a late write would then look lost. */
+function* leaveOutIdleTime({ plan, run }: Smallest): Candidates {
+  const { idleMs, minIdleMs: _, ...final } = plan.final;
+  if (idleMs !== undefined && factsOf(run).notes('late-work').length === 0)
+    yield [{ ...plan, final }];
 }
 
 /** A run ends at the step that fails, so the later ones are left out without a try. */
@@ -187,10 +195,10 @@ const MARGINS_MS = [50, 2000];
 
 /** Leaves out what came after the violation. */
 function* endEarlier(smallest: Smallest): Candidates {
-  const { settleMs, timeoutMs } = smallest.plan.final;
+  const { quietMs: _, missing: __, crashes: ___, ...final } = smallest.plan.final;
   for (const marginMs of MARGINS_MS) {
     const shorter = upToViolation(smallest.plan, smallest.run, marginMs);
-    const withPlainEnd = { ...shorter, final: { settleMs, timeoutMs } };
+    const withPlainEnd = { ...shorter, final };
     if (yield [withPlainEnd, shorter]) return;
   }
 }

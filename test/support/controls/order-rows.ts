@@ -75,6 +75,15 @@ const lateRows = [
   app: { ...row.app, lateMs: FIVE_MINUTES },
 }));
 
+const busyRows = [
+  {
+    title: 'a busy application gets less idle time',
+    app: { pollMs: 2 },
+    isSet: true,
+    expected: /^pass.*watched for \d\d s/s,
+  },
+];
+
 const dataRows = [
   {
     title: 'rows that no operation sent',
@@ -125,7 +134,13 @@ const dataRows = [
 
 export const slowStartRow = { app: { startMs: 10_000 }, ...kills };
 
-export const orderRows = [...serverErrorRows, ...refusalRows, ...lateRows, ...dataRows];
+export const orderRows = [
+  ...serverErrorRows,
+  ...refusalRows,
+  ...lateRows,
+  ...busyRows,
+  ...dataRows,
+];
 
 /** Adds the usual settings to a row. */
 export const orderRow = (row) => ({

@@ -19,15 +19,14 @@ if (app.afterPause !== undefined) {
   }, 200);
 }
 
-const insert = (id) => pool.query('INSERT INTO orders VALUES ($1) ON CONFLICT DO NOTHING', [id]);
+const insert = (id) => (pool ? pool.query('INSERT INTO orders VALUES ($1) ON CONFLICT DO NOTHING', [id]) : orders.push(id));
 const later = (work) => setTimeout(() => void work(), app.lateMs);
 
 async function store(id) {
   if (app.drops >= ++count) return;
-  if (!pool) orders.push(id);
-  else if (app.late === 'stores') later(() => insert(id));
+  if (app.late === 'stores') later(() => insert(id));
   else await insert(id);
-  if (app.late === 'repeats' && count === 3) later(() => (pool ? insert(id) : orders.push(id)));
+  if (app.late === 'repeats' && count === 3) later(() => insert(id));
   if (app.late === 'expires' || (app.late === 'removes' && count === 3))
     later(() => (pool ? pool.query('DELETE FROM orders WHERE id = $1', [id]) : orders.shift()));
   if (app.addsRow) await insert(null);
@@ -56,6 +55,7 @@ async function handle({ url, method, headers }, response) {
   response.writeHead(status).end();
 }
 
+if (app.pollMs) setInterval(() => {}, app.pollMs);
 if (app.heartbeatMs) setInterval(() => insert(-Math.floor(performance.now())), app.heartbeatMs);
 const server = createServer((request, response) => void handle(request, response).catch(() => response.writeHead(503).end()));
 setTimeout(() => server.listen(PORT, HOST), app.startMs ?? 0);

@@ -43,8 +43,8 @@ export async function simulateRow(row) {
   return (await inNewTurn(() => run(plan))).result;
 }
 
-/** Returns the result of the plan, shrunk to at most three faults. It has no budget, so the speed of the host does not matter. */
-export async function shrinkFaultsOf(row) {
+/** Shrinks while `mayGoOn` accepts the smallest result and the number of tries. It has no budget, so the speed of the host does not matter. */
+export async function shrinkRow(row, mayGoOn) {
   const { plan, run } = await planRow(row);
   return await inNewTurn(() => {
     const failed = (one) => {
@@ -59,8 +59,9 @@ export async function shrinkFaultsOf(row) {
       smallest = next;
       return next;
     };
-    shrinkPlan(plan, smallest, fails, () => smallest.result.faults.length > 3);
-    return smallest.result;
+    let tries = 0;
+    const shrunk = shrinkPlan(plan, smallest, fails, () => mayGoOn(smallest.result, tries++));
+    return { plan: shrunk.plan, result: smallest.result };
   });
 }
 

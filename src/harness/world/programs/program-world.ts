@@ -111,6 +111,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       drive: (isDone) => this.#drive(isDone),
       fingerprint: () => this.#fingerprint(),
       onTurn: (listener) => this.#onTurn(listener),
+      eventCount: () => this.#site.queue.scheduledCount,
       bootstrap: () => this.#test.bootstrap(),
       stopInPdb: (moment, stopped) => stopInPdb(this.#site, this.#hosts, moment, stopped),
     };

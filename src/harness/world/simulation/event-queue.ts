@@ -35,6 +35,11 @@ export class EventQueue {
     return this.#nowUs;
   }
 
+  /** How many actions have been scheduled so far. */
+  get scheduledCount(): number {
+    return this.#sequence;
+  }
+
   get size(): number {
     return this.#heap.size;
   }
