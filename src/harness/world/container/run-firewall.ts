@@ -108,6 +108,8 @@ export class RunFirewall implements NetworkGuard {
       'ct direction reply accept',
       'iif lo accept',
       `ip daddr ${own} fib daddr type != local accept`,
+      // Podman resolves the names of the containers at the gateway of each network.
+      `ip daddr ${own} meta l4proto { tcp, udp } th dport 53 accept`,
       'fib daddr type { broadcast, multicast } accept',
       ...portsAt(gateway).map((port) => `ip daddr ${gateway} tcp dport ${port} accept`),
       ...allowed.flatMap((address) => exceptionsFor(address, resolved)),
