@@ -93,9 +93,11 @@ function run(workload: Workload, changes: Partial<Plan> = {}): Promise<RunResult
   });
 }
 
+const UNCHECKED_LEADERS = expect.stringMatching(/^two leaders at the same time were not checked/);
+
 test('passes, and its operations are recorded with the node that answered', async () => {
   const result = await decidedResult(() => run(registerOn()));
-  expect(result.reasons).toEqual([]);
+  expect(result.reasons).toEqual([UNCHECKED_LEADERS]);
   expect(result.verdict).toBe('pass');
   expect(result.notInjected['partition-one']).toContain('network namespaces');
   expect(result.notInjected['clock-bump']).toContain('`clock`');
@@ -198,7 +200,7 @@ describe.each([
       heal: { after: 200 },
     }));
     const result = await decidedResult(() => run(workloadOf(false), { faults }));
-    expect(result.reasons).toEqual([]);
+    expect(result.reasons).toEqual([UNCHECKED_LEADERS]);
     expect(result.verdict).toBe('pass');
   });
 
