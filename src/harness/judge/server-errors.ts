@@ -41,10 +41,10 @@ export const serverErrors: Checker<{ readonly recording: Recording }> = {
         firstFaultNs < first.time
           ? ', long after the last fault had ended'
           : ', although no fault had begun',
-        body === undefined ? '' : `. The response was: ${body}`,
         logged.length === 0
           ? '. The node logged nothing at that time'
           : `. The node logged: ${shortened(lastWordOf(logged), ERROR_CHARACTERS)}`,
+        body === undefined ? '' : `. The response was: ${body.replace(/\.$/, '')}`,
         notes.length === 1 ? '' : `. The run had ${counted(notes.length, 'such response')}`,
         `. If status ${status} is a correct response, return 'fail' or 'info' for it from the request's \`outcome\``,
       ),
