@@ -56,6 +56,6 @@ async function handle({ url, method, headers }, response) {
 }
 
 if (app.pollMs) setInterval(() => {}, app.pollMs);
-if (app.heartbeatMs) setInterval(() => insert(-Math.floor(performance.now())), app.heartbeatMs);
+if (app.heartbeatMs) setInterval(() => void insert(-Math.floor(performance.now())), app.heartbeatMs);
 const server = createServer((request, response) => void handle(request, response).catch(() => response.writeHead(503).end()));
 setTimeout(() => server.listen(PORT, HOST), app.startMs ?? 0);
