@@ -5,17 +5,24 @@ import type { ReportInput } from './input.ts';
 import { positionOf } from './positions.ts';
 import { timeReader } from './server-spans.ts';
 
-/** The time of the last event of a client, the nemesis, a server or a checker. */
+/**
+ * The time of the last event of a client, the nemesis, a server or a checker. The result of an invariant counts only if a finding
+ * refers to it: it may follow many minutes of idle time, which would leave no room for the operations.
+ */
 export function endOfRun({ history, result, events }: ReportInput): number {
   let end = 1_000_000;
   const note = (time = 0): void => {
     end = Math.max(end, time);
   };
-  for (const { time } of history) note(time);
+  const anomalies = result.checks.flatMap((check) => check.anomalies);
+  const cited = new Set(anomalies.flatMap(({ entries }) => entries));
+  for (const { index, process, f, time } of history) {
+    if (process !== 'nemesis' || f !== 'invariant' || cited.has(index)) note(time);
+  }
   for (const fault of result.faults) {
     for (const time of [fault.requested, fault.healed, fault.healVerified]) note(time);
   }
-  for (const { anomalies } of result.checks) for (const { time } of anomalies) note(time);
+  for (const { time } of anomalies) note(time);
   const timeOf = timeReader(events);
   for (const lines of events.values()) {
     const last = lines.at(-1);

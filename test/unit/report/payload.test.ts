@@ -133,3 +133,21 @@ describe('the axis of time', () => {
     expect(mainOf(unplaced)?.time).toBe(unplaced.end);
   });
 });
+
+it('ends the time axis before the idle time, unless a finding needs it', () => {
+  const sample = sampleRun({ operations: 10, verdict: 'pass' });
+  const index = sample.history.length;
+  const look: HistoryEntry = {
+    index,
+    process: 'nemesis',
+    type: 'info',
+    f: 'invariant',
+    time: 9e11,
+  };
+  const history = [...sample.history, look];
+  expect(buildPayload({ ...sample, history }).end).toBe(buildPayload(sample).end);
+
+  const anomalies = [{ kind: 'rows', message: 'the query returns a row', entries: [index] }];
+  const checks = sample.result.checks.map((check) => ({ ...check, anomalies }));
+  expect(buildPayload({ ...sample, history, result: { ...sample.result, checks } }).end).toBe(9e11);
+});
