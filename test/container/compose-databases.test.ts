@@ -15,7 +15,9 @@ const PASSWORD = 'open "sesame" 4711';
 const ORDERS = join(projectRoot, 'test/support/stacks/orders');
 const SERVERS = {
   name: 'databases',
-  needed: 'sh cp rm ls id grep chmod sleep mktemp dirname cat redis-server redis-cli'.split(' '),
+  needed: 'sh cp rm mkdir ls id grep chmod sleep mktemp dirname cat redis-server redis-cli'.split(
+    ' ',
+  ),
   wanted: [],
   trees: [
     ...['postgres', 'initdb', 'pg_ctl', 'psql'].map((name) => `/usr/lib/postgresql/*/bin/${name}`),
@@ -34,7 +36,7 @@ beforeEach(async ({ skip }) => {
 });
 
 /** Returns the test file that `init` writes, with a request, an invariant and a script of these faults. */
-async function testFile(faults: readonly string[]): Promise<string> {
+async function testFile(faults: readonly string[], forMs = 400): Promise<string> {
   const folder = newFolder();
   cpSync(ORDERS, folder, { recursive: true });
   writeFileSync(join(folder, 'password'), `${PASSWORD}\n`);
@@ -70,7 +72,7 @@ secrets: { password: { file: password } }`,
   const { output } = await runUmpire(folder, ['init'], COMPOSE);
   expect(output).toContain('the nodes are api, with their data in ');
   const path = join(folder, 'umpire.ts');
-  const script = faults.map((fault) => ({ fault, afterMs: 200, forMs: 400 }));
+  const script = faults.map((fault) => ({ fault, afterMs: 200, forMs }));
   const text = readFileSync(path, 'utf8')
     .replace(/home: .*/, "order: { method: 'POST', path: (id) => '/' + id },")
     .replace("// 'each order", "'each order")
@@ -97,7 +99,7 @@ test('a correct application passes the errors of both databases, and the pass na
 });
 
 test('an order that a read-only server refused is lost, and the data of both databases opens', async () => {
-  const file = await testFile(['db-read-only']);
+  const file = await testFile(['db-read-only'], 2000);
   // This run has the host's own Compose, which may be of the first generation.
   const environment = { BUG: '1', UMPIRE_STORE_DATA: '1' };
   const { output, run } = await runStack(file, '--concurrency 2', environment);

@@ -81,8 +81,11 @@ test('nodes and other services reach only the allowed port of the host', async (
   }
   const { file } = project({
     'umpire.mjs': TEST_FILE.replace('nodes:', `allowedAddresses: ['${host}:${ports[0]}'], nodes:`),
-    'call.mjs': `import http from 'node:http';
+    'call.mjs': `import dns from 'node:dns/promises';
+      import http from 'node:http';
       for (const port of [${ports}]) await fetch(\`http://${host}:\${port}/\${process.argv[2]}\`).catch(() => {});
+      for (let count = 0; count < 20; count++)
+        for (const name of ['stopped', 'bank.example']) await dns.lookup(name).catch(({ code }) => console.log(code));
       if (process.argv[2] === 'node') ${SERVE};`,
     'compose.yaml': `services:
       job: { image: ${image}, command: [node, /call.mjs, job], volumes: ['./call.mjs:/call.mjs:ro'] }
@@ -93,10 +96,12 @@ test('nodes and other services reach only the allowed port of the host', async (
         expose: [8000]
         depends_on: { job: { condition: service_completed_successfully } }`,
   });
-  const { output } = await runStack(file, QUIET, SECOND);
+  const { output, run } = await runStack(file, QUIET, SECOND);
   expect(verdictIn(output)).toContain('PASS');
   expect(reached).toEqual(['allowed/job', 'allowed/node']);
-  expect(output).toContain(`blocked connections to ${host}:${ports[1]}.`);
+  expect(output).toContain(`blocked connections to ${host}:${ports[1]}, bank.example.`);
+  // A lookup that waited for its timeout would give EAI_AGAIN.
+  expect(logOf(run).match(/ENOTFOUND/g)).toHaveLength(40);
 });
 
 test('the broken assertion of another service is a violation', async () => {

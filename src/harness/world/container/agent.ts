@@ -28,6 +28,7 @@ import {
   LINK_SILENCE_MS,
   SERVER_SILENCE_MS,
 } from './agent-protocol.ts';
+import { runFirewallHelper } from './firewall-helper.ts';
 
 const DATAGRAMS = 3;
 const DATAGRAM_EVERY_MS = 100;
@@ -264,4 +265,6 @@ function serve(): void {
   process.on('SIGTERM', () => process.exit(0));
 }
 
-serve();
+const [job, gateway = '', ...hosts] = process.argv.slice(2);
+if (job === 'firewall') await runFirewallHelper(gateway, hosts);
+else serve();

@@ -4,7 +4,7 @@
  * network, and the kernel removes them when that process ends.
  */
 import { readFileSync } from 'node:fs';
-import { isIPv4 } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import type { NetworkGuard } from '../../interfaces/sandbox.ts';
 import type { HostAndPort } from '../../interfaces/service-program.ts';
 import { addSets, BLOCKED_SETS, BLOCKING_RULES, blockedIn } from '../real/blocking-rules.ts';
@@ -13,10 +13,6 @@ import { awaitEngine } from './engine-timeouts.ts';
 import type { Trial } from './mounts.ts';
 import { attach, type Streams, startPod } from './pod.ts';
 
-/** It first prints the addresses of the names that are its arguments. */
-const SCRIPT = `exec 2>&1
-for name; do getent ahostsv4 "$name" | while read -r address _; do echo "address $name $address"; done; done
-exec nft --interactive`;
 /** The answer to this command marks the end of the answers before it. */
 const MARK = 'describe ip ttl';
 const MARKED = 'payload expression, datatype';
@@ -42,7 +38,9 @@ function portsAt(gateway: string): number[] {
     .map(([, , port = '']) => Number.parseInt(port, 16));
 }
 
-/** `resolved` has the lines of `SCRIPT`. */
+const isOutsideName = (host: string): boolean => !OF_HOST.test(host) && isIP(host) === 0;
+
+/** `resolved` has the first lines of the helper. */
 function exceptionsFor({ host, port }: HostAndPort, resolved: readonly string[]): string[] {
   if (OF_HOST.test(host)) return [`fib daddr type local tcp dport ${port} accept`];
   if (host.includes(':')) return [];
@@ -59,10 +57,18 @@ function exceptionsFor({ host, port }: HostAndPort, resolved: readonly string[])
   ];
 }
 
+/**
+ * The engine asks the outside for the name of a container while that container is stopped. Such a name has no dot, and the resolver
+ * then tries it with each search domain.
+ */
+const withoutContainerNames = (names: ReadonlySet<string>): string[] =>
+  [...names].filter((name) => !names.has(name.split('.')[0] as string));
+
 export class RunFirewall implements NetworkGuard {
   readonly #table: string;
   #streams: Streams | undefined;
   #lines: string[] = [];
+  readonly #askedNames = new Set<string>();
   #answered: () => void = () => {};
 
   private constructor(name: string) {
@@ -84,28 +90,37 @@ export class RunFirewall implements NetworkGuard {
   async #start({ helper, subnets, gateway, allowed }: FirewallOptions): Promise<void> {
     const names = allowed.map(({ host }) => host);
     const onLine = (line: string): void => {
-      if (line.includes(MARKED)) this.#answered();
+      const [, asked] = /\basked (\S+)$/.exec(line) ?? [];
+      if (asked !== undefined) this.#askedNames.add(asked);
+      else if (line.includes(MARKED)) this.#answered();
       else this.#lines.push(line);
     };
     await startPod(helper.image, {
       ...helper,
       networkMode: 'host',
-      create: {
-        OpenStdin: true,
-        StdinOnce: true,
-        Entrypoint: ['sh', '-c', SCRIPT, 'sh', ...names],
-        Cmd: [],
-      },
+      create: { OpenStdin: true, StdinOnce: true, Cmd: ['firewall', gateway, ...names] },
       host: { CapAdd: AGENT_RIGHTS },
       onCreated: async (id) => {
-        this.#streams = await attach(helper.docker, id, { onLine }, { hasInput: true });
+        this.#streams = await attach(
+          helper.docker,
+          id,
+          { onLine, onErrorLine: onLine },
+          { hasInput: true },
+        );
       },
     });
     const resolved = await this.#ask([]);
     const table = this.#table;
     const own = `{ ${subnets.join(', ')} }`;
+    const [, port] = /^name-server (\d+)$/m.exec(resolved.join('\n')) ?? [];
+    // The kernel sends few ICMP errors per second, so most refused lookups would wait for their timeout.
+    const answerLookups = [
+      `add chain ${table} lookups { type nat hook prerouting priority -110; }`,
+      `add rule ${table} lookups ip saddr ${own} ip daddr != ${own} udp dport 53 dnat ip to ${gateway}:${port}`,
+    ];
     const rules = [
       'ct direction reply accept',
+      `ip daddr ${gateway} udp dport ${port} accept`,
       'iif lo accept',
       `ip daddr ${own} fib daddr type != local accept`,
       // Podman resolves the names of the containers at the gateway of each network.
@@ -118,6 +133,7 @@ export class RunFirewall implements NetworkGuard {
     await this.#ask([
       `add table ${table} { flags owner; }`,
       ...addSets(table, BLOCKED_SETS),
+      ...(names.some(isOutsideName) ? [] : answerLookups),
       `add chain ${table} leaving`,
       ...rules.map((rule) => `add rule ${table} leaving ${rule}`),
       ...['input', 'forward'].flatMap((hook) => [
@@ -143,7 +159,8 @@ export class RunFirewall implements NetworkGuard {
   }
 
   async takeBlocked(): Promise<readonly string[]> {
-    return blockedIn((await this.#ask([`list table ${this.#table}`])).join('\n'));
+    const listed = await this.#ask([`list table ${this.#table}`]);
+    return [...withoutContainerNames(this.#askedNames), ...blockedIn(listed.join('\n'))];
   }
 
   close(): void {
