@@ -33,11 +33,12 @@ const sourcesIn = (folder: string): string[] =>
     .sort()
     .map((name) => `${folder}/${name}`);
 
-const isOneFile = (name: keyof StepperTools): boolean => name !== 'scheduler' && name !== 'library';
+const isClock = (name: keyof StepperTools): boolean => name !== 'scheduler' && name !== 'library';
+const clockSources = (name: keyof StepperTools): string[] => [`${name}.c`, 'time-of-day.c'];
 
 /** The arguments of the compiler. */
 export function buildOf(name: keyof StepperTools): string[] {
-  if (isOneFile(name)) return [...FLAGS, ...SHARED, `${name}.c`, '-ldl'];
+  if (isClock(name)) return [...FLAGS, ...SHARED, ...clockSources(name), '-ldl'];
   const sources = sourcesIn(name).filter((file) => file.endsWith('.c'));
   return [...FLAGS, ...sources, ...(name === 'library' ? [...SHARED, ...FIRST, '-ldl'] : [])];
 }
@@ -53,7 +54,7 @@ export function nameOfCall(number: number): string {
 
 function compiled(name: keyof StepperTools, libc: string): string {
   const words = buildOf(name);
-  const files = isOneFile(name) ? [`${name}.c`] : ['shared.h', ...sourcesIn(name)];
+  const files = isClock(name) ? clockSources(name) : ['shared.h', ...sourcesIn(name)];
   const sources = files.map((file) => readFileSync(join(C_FOLDER, file), 'utf8'));
   return keptFile(name, [process.arch, libc, ...words, ...sources], (path) => {
     const compiler = compilerName();

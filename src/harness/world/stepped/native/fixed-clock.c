@@ -16,7 +16,6 @@
 #include <sys/select.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
-#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -53,13 +52,6 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
   if (clock != CLOCK_REALTIME && clock != CLOCK_REALTIME_COARSE) return syscall(SYS_clock_gettime, clock, time);
   int64_t us = turnUs + ++spentUs;
   *time = (struct timespec){ START_SECONDS + us / 1000000, us % 1000000 * 1000 };
-  return 0;
-}
-
-int gettimeofday(struct timeval *time, __attribute__((unused)) void *zone) {
-  struct timespec now;
-  clock_gettime(CLOCK_REALTIME, &now);
-  *time = (struct timeval){ now.tv_sec, now.tv_nsec / 1000 };
   return 0;
 }
 

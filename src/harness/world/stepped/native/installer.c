@@ -5,7 +5,6 @@
 #define _GNU_SOURCE
 #include <stdint.h>
 #include <string.h>
-#include <sys/time.h>
 #include <time.h>
 
 /* One day before the simulated clocks begin. */
@@ -16,13 +15,6 @@ int clock_gettime(__attribute__((unused)) clockid_t clock, struct timespec *time
   static int64_t readings;
   readings++;
   *time = (struct timespec){ START_SECONDS + readings / 1000000, readings % 1000000 * 1000 };
-  return 0;
-}
-
-int gettimeofday(struct timeval *time, __attribute__((unused)) void *zone) {
-  struct timespec now;
-  clock_gettime(CLOCK_REALTIME, &now);
-  *time = (struct timeval){ now.tv_sec, now.tv_nsec / 1000 };
   return 0;
 }
 
