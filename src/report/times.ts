@@ -5,6 +5,8 @@ import type { ReportInput } from './input.ts';
 import { positionOf } from './positions.ts';
 import { timeReader } from './server-spans.ts';
 
+const NOTES_AFTER_IDLE_TIME = ['invariant', 'idle-finding'];
+
 /**
  * The time of the last event of a client, the nemesis, a server or a checker. The result of an invariant counts only if a finding
  * refers to it: it may follow many minutes of idle time, which would leave no room for the operations.
@@ -17,7 +19,7 @@ export function endOfRun({ history, result, events }: ReportInput): number {
   const anomalies = result.checks.flatMap((check) => check.anomalies);
   const cited = new Set(anomalies.flatMap(({ entries }) => entries));
   for (const { index, process, f, time } of history) {
-    if (process !== 'nemesis' || f !== 'invariant' || cited.has(index)) note(time);
+    if (process !== 'nemesis' || !NOTES_AFTER_IDLE_TIME.includes(f) || cited.has(index)) note(time);
   }
   for (const fault of result.faults) {
     for (const time of [fault.requested, fault.healed, fault.healVerified]) note(time);

@@ -28,11 +28,3 @@ test('shrinking keeps the idle time if late writes would look lost without it', 
   expect(await idleMsWith({ late: 'stores', lateMs: 120_000 })).toBeDefined();
   expect(await idleMsWith({})).toBeUndefined();
 });
-
-test('faults between which no write succeeds are no pass', async () => {
-  const script = Array(12).fill({ fault: 'pause', afterMs: 300, forMs: 200 });
-  const row = { app: { soldOutMs: 1500 }, script, members: { progressMs: 'never' } };
-  const { verdict, reasons } = await simulateRow(orderRow(row));
-  expect(verdict).toBe('not-exercised');
-  expect(reasons.join()).toContain('never reached: writes succeeded between the faults');
-});

@@ -52,6 +52,8 @@ interface Notes {
   readonly unsettled: Unsettled;
   /** The data of a simulation has still changed so many milliseconds after the wait for it began. */
   readonly 'late-work': number;
+  /** The data was right when the idle time began, and wrong at `seenMs`. Both times count from the start of the final phase. */
+  readonly 'idle-finding': { readonly rightMs: number; readonly seenMs: number };
   readonly invariant: Observation;
   /** A mistake in the test, for which the run ended before its first fault. */
   readonly mistake: string;

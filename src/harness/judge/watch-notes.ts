@@ -7,24 +7,35 @@ import { hasTrialReads, type Workload } from '../interfaces/workload.ts';
 import type { Recording } from '../recording/recording.ts';
 import { isAboutMissingWork } from './unsettled.ts';
 
+function lengthText(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  return seconds < 120 ? `${seconds} s` : counted(Math.round(seconds / 60), 'minute');
+}
+
 /** Returns undefined if the workload allows no late work, or if the run ended before its final phase. */
 function watchedFor({ limits }: Workload, recording: Recording): string | undefined {
   const finalNs = factsOf(recording).startOf('final');
   if (limits?.idleMs === undefined || finalNs === undefined) return undefined;
-  const seconds = Math.round((recording.durationNs - finalNs) / 1e9);
-  return seconds < 120 ? `${seconds} s` : counted(Math.round(seconds / 60), 'minute');
+  return lengthText((recording.durationNs - finalNs) / 1e6);
 }
 
 /** `settleMs` needs final operations that only read. */
 const optionOf = ({ final }: Workload): string =>
   hasTrialReads(final) ? '`settleMs`' : '`catchUpMs`';
 
-/** For a violation that a longer wait might have removed. */
+/** For a violation that appeared during the idle time, or that a longer wait might have removed. */
 export function lateWorkAdvice(
   workload: Workload,
   recording: Recording,
   checks: readonly CheckResult[],
 ): string[] {
+  const [idle] = factsOf(recording).notes('idle-finding');
+  if (idle !== undefined) {
+    const { rightMs, seenMs } = idle.value;
+    return [
+      `the data was right at first, and went wrong during the idle time, between ${lengthText(rightMs)} and ${lengthText(seenMs)} after the last operation. Look for background work, such as a sweep`,
+    ];
+  }
   const time = watchedFor(workload, recording);
   if (time === undefined || !checks.some(isAboutMissingWork)) return [];
   return [

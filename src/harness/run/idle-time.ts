@@ -27,20 +27,29 @@ export function* checkAfterIdleTime(run: Run, invariants: Invariants): Task {
   const { plan, world, nemesis, progress, recorder } = run;
   const sinceNs = recorder.entries.findLast(({ f }) => f === 'phase')?.time ?? 0;
   const lastEvent = eventsOf(run) + AFFORDABLE_EVENTS;
+  const passedMs = (): number => (world.nowNs() - sinceNs) / 1e6;
   const leftMs = (): number => {
     const busyMs = eventsOf(run) > lastEvent ? plan.final.minIdleMs : undefined;
-    return Math.min(idleMsOf(run), busyMs ?? Infinity) - (world.nowNs() - sinceNs) / 1e6;
+    return Math.min(idleMsOf(run), busyMs ?? Infinity) - passedMs();
   };
   const hasFinding = (): boolean =>
     run.hasFailed || nemesis.isDecided || progress?.isBroken === true || invariants.isViolated;
   if (leftMs() <= 0 || hasFinding() || violationsWith(run, []).length > 0) return;
-  while (leftMs() >= 1) {
+  const rightMs = Math.round(passedMs());
+  while (leftMs() >= 1 && !hasFinding()) {
     yield* sleep(world, Math.min(LOOK_EVERY_MS, leftMs()));
     yield* invariants.lookWhileIdle();
-    if (hasFinding()) return;
   }
-  if (yield* needsFinalsAgain(run)) yield* runFinalOperations(run);
+  const seenMs = Math.round(passedMs());
+  const isWrong = hasFinding() ? invariants.isViolated : yield* isWrongAtEnd(run, invariants);
+  if (isWrong) run.note('idle-finding', { rightMs, seenMs });
+}
+
+function* isWrongAtEnd(run: Run, invariants: Invariants): Task<boolean> {
+  const readsAgain = yield* needsFinalsAgain(run);
+  if (readsAgain) yield* runFinalOperations(run);
   yield* invariants.settle();
+  return invariants.isViolated || (readsAgain && violationsWith(run, []).length > 0);
 }
 
 /** Reads are recorded again only if they show something new. If nothing at all is left, the data has expired. */

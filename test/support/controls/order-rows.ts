@@ -11,8 +11,8 @@ const PASS = /^pass/;
 const TABLE = 'CREATE TABLE orders (id INT)';
 const KEYED = 'CREATE TABLE orders (id INT PRIMARY KEY)';
 const SEEDS = 'INSERT INTO orders SELECT generate_series(1, 1500)';
-const LOST = /^violation: Acknowledged write lost/;
-const DUPLICATE = /^violation: Duplicate/;
+const LOST = /^violation: Acknowledged write lost.*idle time, between \d s and 16 minutes after/s;
+const DUPLICATE = /^violation: Duplicate.*idle time, between \d s and \d+ minutes after/s;
 const FIVE_MINUTES = 300_000;
 const pause = [{ fault: 'pause', target: 1, afterMs: 1000, forMs: 1000 }];
 const kills = { nemesis: ['kill'], timeLimitMs: 10_000 };
@@ -132,6 +132,19 @@ const dataRows = [
   },
 ];
 
+const writeRows = [
+  { title: 'writes succeed between the faults', expected: PASS },
+  {
+    title: 'no write succeeds between the faults',
+    app: { soldOutMs: 1500 },
+    expected: /^not-exercised.*never reached: writes succeeded between the faults/s,
+  },
+].map((row) => ({
+  script: Array(12).fill({ fault: 'pause', afterMs: 300, forMs: 200 }),
+  members: { progressMs: 'never' },
+  ...row,
+}));
+
 export const slowStartRow = { app: { startMs: 10_000 }, ...kills };
 
 export const orderRows = [
@@ -140,6 +153,7 @@ export const orderRows = [
   ...lateRows,
   ...busyRows,
   ...dataRows,
+  ...writeRows,
 ];
 
 /** Adds the usual settings to a row. */
