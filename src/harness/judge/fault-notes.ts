@@ -2,6 +2,7 @@
 
 import { formatTime } from '../../checker/report.ts';
 import { factsOf } from '../facts/facts.ts';
+import { speaksHttp } from '../interfaces/client-driver.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { hasTag } from '../interfaces/fault-kind.ts';
 import { isInContainers } from '../interfaces/nodes.ts';
@@ -82,8 +83,20 @@ function withoutOperations(faults: readonly FaultRecord[], { system }: Runnable)
   ];
 }
 
+/** A client from `open` is replaced when its operation times out, so a late reply cannot reach its next call. */
+function hidesLateReplies({ faults = [], history }: Evidence, { system }: Runnable): boolean {
+  const isOfUser =
+    system.client.kind === 'library' && !speaksHttp(system) && system.nodes.kind !== 'module';
+  return (
+    isOfUser &&
+    faults.some((fault) => fault.kind === 'late-reply' && hasCounted(fault)) &&
+    history.some((entry) => entry.endsClient === true && entry.error === 'timeout')
+  );
+}
+
 /** The faults that a default run has only with a further member of the system or the workload. */
-function neverTried({ plan, isSimulated }: Evidence, workload: Runnable): string[] {
+function neverTried(evidence: Evidence, workload: Runnable): string[] {
+  const { plan, isSimulated } = evidence;
   const { system } = workload;
   const progress = asWorkload(workload)?.limits?.progress;
   const { nodes, linkProbe, roles } = system;
@@ -100,6 +113,10 @@ function neverTried({ plan, isSimulated }: Evidence, workload: Runnable): string
       hasPeers && roles?.kind === 'equal' && roles.failoverMs === undefined,
     'a connection that hangs forever (add `callLimitMs`)':
       progress?.callMs === undefined && (system.uses !== undefined || !lacks('break')),
+    'a broken connection of a client (add --nemesis connection)':
+      plan.cluster.keepsClientPorts === 1 && nodes.kind !== 'module',
+    'a late reply to a client that is used again after a timeout (create the client in a `module`)':
+      hidesLateReplies(evidence, workload),
   };
   const untried = Object.entries(gaps).flatMap(([text, isGap]) => (isGap ? text : []));
   return untried.length === 0 ? [] : [`not tested in this run: ${untried.join(', ')}`];

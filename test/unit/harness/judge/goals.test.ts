@@ -55,6 +55,18 @@ test('a pass names what one of several services did not get', () => {
   expect(notes).toMatch(/^queue-sigterm did not overlap any operation/m);
 });
 
+test('a pass names the connection faults that clients from `open` have escaped', () => {
+  const system = defineSystem({ name: 'a', ports: { a: 1 }, program() {}, open() {} });
+  const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
+  const faults = [faultOf('late-reply', [1])];
+  const notesWith = (cluster, history) =>
+    faultNotes({ plan: { cluster, faults: [], phases: [] }, history, faults }, workload).join();
+  const timedOut = { process: 0, type: 'info', error: 'timeout', endsClient: true };
+  expect(notesWith({ nodes: 2 }, [])).not.toContain('client');
+  expect(notesWith({ nodes: 2, keepsClientPorts: 1 }, [])).toContain('connection of a client');
+  expect(notesWith({ nodes: 2 }, [timedOut])).toContain('used again after a timeout');
+});
+
 test('the goal of a fault that overlapped no operation says so', () => {
   const system = defineSystem({ name: 'a', ports: { a: 1 }, program() {}, open() {} });
   const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
