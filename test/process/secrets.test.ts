@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
+import { secretRows } from '../support/controls/secret-rows.ts';
 import { runStack } from '../support/stacks/run.ts';
 
 const FILE = join(import.meta.dirname, '../support/programs/secrets/umpire.mjs');
@@ -17,37 +18,17 @@ function leaksBelow(folder: string): string[] {
     .filter((path) => SECRET.test(readFileSync(path, 'latin1')));
 }
 
-test('a check that compares with the secret passes again', async () => {
-  const variables = { PAYMENT_KEY, FIXED: '1' };
-  const { exitCode, output, folder, run } = await runStack(
-    FILE,
-    `${OPTIONS} --world simulation`,
-    variables,
-  );
-  expect(exitCode, output).toBe(0);
-  expect(readFileSync(run.file('recording.json'), 'utf8')).toContain(
-    '[secret:PAYMENT_KEY] FIXED=1',
-  );
-  const checked = await runUmpire(folder, ['check', 'store/latest'], variables);
-  expect(checked.exitCode, checked.output).toBe(0);
-  expect(leaksBelow(folder)).toEqual([]);
-});
-
-test('a shrunk plan whose operations need the secret fails again', async () => {
-  const variables = { PAYMENT_KEY, FIXED: '0' };
-  const { output, folder, run } = await runStack(FILE, `${OPTIONS} --world simulation`, variables);
+test.for(secretRows.map((row) => [row.title, row]))('%s', async ([, row]) => {
+  const { world, isFixed, masked, again } = row;
+  const variables = { PAYMENT_KEY, FIXED: isFixed ? '1' : '0' };
+  const options = `${OPTIONS} --world ${world}`;
+  const { exitCode, output, folder, run } = await runStack(FILE, options, variables);
+  expect(exitCode, output).toBe(isFixed ? 0 : 1);
   expect(output).not.toMatch(SECRET);
-  expect(readFileSync(run.file('shrunk/plan.json'), 'utf8')).toContain('[secret:PAYMENT_KEY]');
-  const replayed = await runUmpire(folder, ['replay', run.file('shrunk')], variables);
-  expect(replayed.output).toContain('REPLAYED bit by bit');
-  expect(replayed.exitCode).toBe(1);
-  expect(leaksBelow(folder)).toEqual([]);
-});
-
-test('the logs and files of a real node are masked', async () => {
-  const variables = { PAYMENT_KEY, FIXED: '0' };
-  const { exitCode, folder, run } = await runStack(FILE, `${OPTIONS} --world process`, variables);
-  expect(exitCode).toBe(1);
-  expect(readFileSync(run.file('nodes/1/settings.bin'), 'utf8')).toBe(`\0${'*'.repeat(16)}\0`);
+  expect(readFileSync(run.file(masked.file), 'utf8')).toContain(masked.text);
+  if (again !== undefined) {
+    const repeated = await runUmpire(folder, again.argv, variables);
+    expect(repeated).toEqual({ exitCode, output: expect.stringMatching(again.expected) });
+  }
   expect(leaksBelow(folder)).toEqual([]);
 });

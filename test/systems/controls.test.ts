@@ -11,6 +11,7 @@ import { scratchFolder } from '../support/cli/releases.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
 import {
   applicationRows,
+  disabledRows,
   faultRows,
   hasDatabase,
   refusalRows,
@@ -112,18 +113,14 @@ test('a stall that finds no commit does not count', async () => {
   expect(faults).toMatchObject([{ isMissed: true, healVerified: expect.any(Number) }]);
 });
 
-test.for([
-  ['postgres', 'db-failover', { wal_level: 'minimal', max_wal_senders: 0 }],
-  ['postgres', 'db-read-only', { hot_standby: 'off' }],
-  ['postgres', 'db-stall', { synchronous_standby_names: '' }],
-  ['redis', 'db-read-only', { 'replica-read-only': 'no' }],
-  ['redis', 'db-switchover', { 'rename-command': 'CLIENT ""' }],
-])('a fault that a setting disables does not count: %s %s', async ([system, fault, settings]) => {
-  const row = { system, database: { settings }, script: [{ fault, forMs: 200 }] };
-  const { verdict, faults } = await simulateRow({ ...row, timeLimitMs: 1000, concurrency: 1 });
-  expect(faults).toMatchObject([{ isMissed: true, healVerified: expect.any(Number) }]);
-  expect(verdict).toBe('not-exercised');
-});
+test.for(disabledRows.map((row) => [row.title, row]))(
+  'a fault that a setting disables does not count: %s',
+  async ([, row]) => {
+    const { verdict, faults } = await simulateRow(row);
+    expect(faults).toMatchObject([{ isMissed: true, healVerified: expect.any(Number) }]);
+    expect(verdict).toBe('not-exercised');
+  },
+);
 
 test('a cancel that finds no waiting statement does not count', async () => {
   const row = { system: 'redis', bug: 'has no worker', script: [{ fault: 'db-cancel' }] };

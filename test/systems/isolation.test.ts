@@ -4,20 +4,21 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runDecided } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
+import { isolationRows } from '../support/controls/isolation-rows.ts';
 
 const SUPPORT = join(import.meta.dirname, '../support/isolation');
 const WITH_MOCKS = ['unshare', '-Urnm', process.execPath, join(SUPPORT, 'with-mocks.mjs')];
 const QUICK = '--nodes 1 --nemesis none --time-limit 200ms --seed 1 --shrink-budget 0'.split(' ');
-const BLOCKED = /blocked connections to 127.0.0.1:9002, 192.0.2.7:9002, live.bank.example\./;
 
-const server = (who) => `import { createServer } from 'node:http';
+const server = (who, prefix = '') => `import { createServer } from 'node:http';
 import { intrude } from './intruder.mjs';
-${who ? `await intrude('${who}');` : ''}
+${who ? `await intrude('${who}', '${prefix}');` : ''}
 createServer((_, response) => response.end()).listen(process.env.PORT, '0.0.0.0');`;
 const FILES = {
   'dev.db': 'mine',
   '.env': 'KEY=real',
   'node.mjs': server('node'),
+  'polite.mjs': server('node', 'allowed'),
   'quiet.mjs': server(),
   'service.mjs': server('service'),
   'client.mjs': `import { createInterface } from 'node:readline';
@@ -27,11 +28,7 @@ const FILES = {
 };
 const REQUESTS = "requests: { touch: { method: 'POST', path: '/' } }";
 
-async function run(
-  world,
-  members,
-  { operations = REQUESTS, canIsolate = true, prepare = ':' } = {},
-) {
+async function run({ world, members, operations = REQUESTS, canIsolate = true, prepare = ':' }) {
   const outer = scratchFolder();
   const folder = join(outer, 'project');
   mkdirSync(folder);
@@ -59,52 +56,12 @@ async function run(
   return { output, reached: /reached: \[(.*)\]/.exec(output)?.[1]?.split(' ') };
 }
 
-const allowedFor = (...programs) =>
-  programs.flatMap((who) => [`${who}:allowed-loopback`, `${who}:allowed-name`]);
-
-test('nodes, services and client programs in the process world', async () => {
-  const members = `command: 'node node.mjs', client: { command: ['node', 'client.mjs'] }, uses: {
-    bank: service({ program: ({ port }) => ({ command: ['node', 'service.mjs'], cwd: import.meta.dirname, environment: { PORT: String(port) } }) }),
-  }`;
-  const operations = "draw: () => ({ f: 'touch' })";
-  const { output, reached } = await run('process', members, { operations });
-  expect(reached).toEqual(allowedFor('client', 'node', 'service'));
-  expect(output).toMatch(BLOCKED);
-}, 120_000);
-
-test('nodes in the namespace world', async () => {
-  const { output, reached } = await run('namespace', "command: 'node node.mjs'");
-  expect(reached).toEqual(allowedFor('node'));
-  expect(output).toMatch(BLOCKED);
-}, 120_000);
-
-test('a read-only mount in the project is visible, and the project is not copied for it', async () => {
-  const prepare =
-    'mkdir vendor; mount -t tmpfs none vendor; touch vendor/a; mount -o remount,ro vendor';
-  // In a copy, Umpire would replace the path in a variable, so the variable lacks its first slash.
-  const command = 'test -e vendor/a && test "$(pwd -P)" = "/$ORIGINAL" && exec node node.mjs';
-  const members = `command: '${command}', environment: { ORIGINAL: import.meta.dirname.slice(1) }`;
-  const { reached } = await run('process', members, { prepare });
-  expect(reached).toEqual(allowedFor('node'));
-}, 120_000);
-
-test.for([
-  ['command', `'node migrate.mjs && psql -c "CREATE TABLE pets ()"'`],
-  [
-    'function',
-    "async ({ url }) => { await intrude('function'); execFileSync('psql', [url, '-c', 'CREATE TABLE pets ()']); }",
-  ],
-])('a %s that migrates before a simulation', { timeout: 120_000 }, async ([who, migrate]) => {
-  const members = `command: 'node quiet.mjs', uses: { db: postgres({ migrate: ${migrate} }) }`;
-  const { output, reached } = await run('simulation', members);
-  expect(reached).toEqual(allowedFor(who));
-  expect(output).toMatch(BLOCKED);
-});
-
-test('without namespaces, the copy has no .env file, and the verdict names the open network', async () => {
-  const { output, reached } = await run('process', "command: 'node node.mjs'", {
-    canIsolate: false,
-  });
-  expect(reached).toContain('node-without-env:loopback');
-  expect(output).toMatch(/the network was open.*denied/);
-}, 120_000);
+test.for(isolationRows.map((row) => [row.title, row]))(
+  '%s',
+  { timeout: 120_000 },
+  async ([, row]) => {
+    const { output, reached } = await run(row);
+    expect(reached).toEqual(row.reached);
+    expect(output).toMatch(row.expected);
+  },
+);

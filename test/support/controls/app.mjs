@@ -37,6 +37,7 @@ export const generate = () => randomUUID();
 export const balance = () => (++calls % 3 === 0 ? -5 : 10);
 export const checked = () => assert(balance() >= 0, 'the balance is negative');
 export const slowBalance = () => sleep(++calls === 10 ? 7000 : 0, calls === 10 ? -5 : 10);
+export const hangOnce = () => (++calls === 10 ? new Promise(() => {}) : randomUUID());
 export function misspelt() {
   throw new Error('there is no column rowz');
 }

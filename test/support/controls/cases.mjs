@@ -70,6 +70,7 @@ const cases = {
   'assertion in an operation': asserting('balance'),
   'assertion after the timeout': asserting('slowBalance'),
   'assertion in the module': ids((node) => node.invoke({ f: 'checked' }).then(() => node.invoke({ f: 'generate' }))),
+  'one call hangs': { draw: () => ({ f: 'hangOnce' }), check() {} },
   'mostly refused': ids((node) => node.invoke({ f: 'rarely' })),
   'two calls': {
     ...set,

@@ -192,6 +192,22 @@ export const applicationRows = [
   },
 ];
 
+/** A setting disables the fault. `faultRows` has each of these faults without the setting. */
+export const disabledRows = [
+  ['postgres', 'db-failover', { wal_level: 'minimal', max_wal_senders: 0 }],
+  ['postgres', 'db-read-only', { hot_standby: 'off' }],
+  ['postgres', 'db-stall', { synchronous_standby_names: '' }],
+  ['redis', 'db-read-only', { 'replica-read-only': 'no' }],
+  ['redis', 'db-switchover', { 'rename-command': 'CLIENT ""' }],
+].map(([system, fault, settings]) => ({
+  title: `${system} ${fault}`,
+  system,
+  database: { settings },
+  script: [{ fault, forMs: 200 }],
+  timeLimitMs: 1000,
+  concurrency: 1,
+}));
+
 const QUIET = { hasNoFaults: true, timeLimitMs: 5000 };
 const restart = (fault, afterMs = 1000) => ({
   script: [{ fault, afterMs, forMs: 100 }],

@@ -106,6 +106,20 @@ const rows = [
     timeLimitMs: 20_000,
     expected: serviceFaults ? LOST : PASS,
   })),
+  ...['leader', 'follower'].map((target) => ({
+    title: `a step for a ${target}, if the only node leads`,
+    system: 'register',
+    leader: 'stated',
+    script: [{ fault: 'pause', target, afterMs: 500, forMs: 500 }],
+    expected: target === 'leader' ? PASS : /^not-exercised: .*was a follower/,
+  })),
+  ...[undefined, ['hangOnce']].map((mayHang) => ({
+    title: `a call ${mayHang ? 'that may hang ' : ''}never returns, with a short timeout`,
+    test: 'one call hangs',
+    members: { timeoutMs: 500, progressMs: 5000, mayHang },
+    timeLimitMs: 8000,
+    expected: mayHang ? PASS : /^violation: .*never returned/,
+  })),
   ...crashRows,
   ...['in an operation', 'in the module', 'after the timeout', 'in a trial read'].map((where) => ({
     title: `a failed assertion ${where}`,

@@ -1,4 +1,4 @@
-/** Tries each mock of with-mocks.mjs, and overwrites a file of the project. */
+/** Tries each mock of with-mocks.mjs whose name begins with `prefix`, and overwrites a file of the project. */
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
@@ -12,10 +12,11 @@ const TARGETS = {
   socket: { socketPath: process.env.SOCKET },
 };
 
-export async function intrude(who) {
+export async function intrude(who, prefix = '') {
   writeFileSync('dev.db', who);
   const seen = existsSync('.env') ? '' : '-without-env';
   for (const [name, target] of Object.entries(TARGETS)) {
+    if (!name.startsWith(prefix)) continue;
     const request = get({ ...target, path: `/${who}${seen}:${name}`, agent: false });
     await once(request, 'response').then(
       ([response]) => response.resume(),

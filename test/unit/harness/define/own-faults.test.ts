@@ -159,16 +159,6 @@ test.each<Case>([
   expect(plan.clients.flatMap(({ ops }) => ops).length).toBeLessThanOrEqual(2);
 });
 
-test('a step for the leader does not count if no node leads', async () => {
-  const script = [{ fault: 'drain', target: 'leader', forMs: 100 }] as const;
-  const system = { role: async () => 'equal' };
-  const { result } = await run({ script, system, options: { file: 'umpire.ts' } });
-  expect(result.faults).toMatchObject([
-    { isMissed: true, evidence: expect.stringContaining('was a leader') },
-  ]);
-  expect(result.verdict).toBe('not-exercised');
-});
-
 test('a script keeps its order, overlaps, targets and lengths, also beyond the time limit', async () => {
   const { result } = await run({
     script: [
