@@ -8,7 +8,7 @@ import { runStack } from '../support/stacks/run.ts';
 
 const FILE = join(import.meta.dirname, '../support/programs/secrets/umpire.mjs');
 const PAYMENT_KEY = 'pay-4f9Xk27QzLm0';
-const SECRET = /4f9Xk27QzLm0|open-sesame|issued-token|x7Qm2Lp9/;
+const SECRET = /4f9Xk27QzLm0|open-sesame|issued-token|x7Qm2Lp9|from-a-file/;
 const OPTIONS = '--nodes 1 --concurrency 2 --nemesis none';
 
 function leaksBelow(folder: string): string[] {

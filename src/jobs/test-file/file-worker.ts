@@ -4,6 +4,7 @@ import { exportedModules } from '../../build/modules.ts';
 import type { Engine } from '../engine/engine.ts';
 import { programEngine } from '../engine/program-engine.ts';
 import { serveCalls } from '../engine/worker-pool.ts';
+import { noteSecretsOfEnvFiles } from './env-secrets.ts';
 import { type Prepared, prepareServices } from './prepare-services.ts';
 import { loadSystemFile } from './system-file.ts';
 import { typeScriptHooks } from './user-modules.ts';
@@ -22,6 +23,7 @@ export async function serve(source: Source): Promise<void> {
 
 async function fileEngine({ file, prepared }: Source): Promise<Engine> {
   const { workloads } = await loadSystemFile(file);
+  noteSecretsOfEnvFiles(file);
   const sandbox = (): never => {
     throw new Error('the test file has other services in a worker than in the main thread');
   };

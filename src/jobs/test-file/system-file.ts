@@ -23,6 +23,7 @@ import { type Engine, makeEngine } from '../engine/engine.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
 import { UsageError } from '../summary/errors.ts';
+import { noteSecretsOfEnvFiles } from './env-secrets.ts';
 import { Preparation } from './preparation.ts';
 import { importUserFile, typeScriptLauncher, workerModule } from './user-modules.ts';
 
@@ -187,6 +188,7 @@ function isWorkload(value: unknown): value is Workload {
 export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'workloads'>): Testbed {
   const engine: Engine = makeEngine(workloads);
   const folder = dirname(resolve(path));
+  noteSecretsOfEnvFiles(path);
   const preparation = new Preparation(path, [...workloads.values()]);
   return {
     enter: (world, outputs) => preparation.enter(world, outputs),

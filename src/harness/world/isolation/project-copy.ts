@@ -18,7 +18,7 @@ const PROJECT_FILES = [
 ];
 /** The folders of installed packages, which have most files of a large project. */
 const PACKAGE_FOLDERS = ['node_modules', 'site-packages'];
-const ENV_FILE = /^\.env($|\.|rc$)|\.env$/;
+export const ENV_FILE = /^\.env($|\.|rc$)|\.env$/;
 
 export const isWithin = (path: string, folder: string): boolean =>
   `${path}${sep}`.startsWith(`${folder}${sep}`);

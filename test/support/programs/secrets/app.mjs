@@ -1,9 +1,11 @@
 /** It prints, stores and returns every secret that it sees. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 const { PAYMENT_KEY, FIXED, HOST, PORT } = process.env;
+console.log(readFileSync(join(import.meta.dirname, 'mail.env'), 'utf8'));
 writeFileSync('settings.bin', `\0${PAYMENT_KEY}\0`);
 
 async function respond(request, response) {
