@@ -133,7 +133,7 @@ async function replayInSimulation(
   ];
   const isNondeterministic = changes.length === 0;
   const reason = isNondeterministic
-    ? 'one plan gave two traces with the same sources'
+    ? 'one plan gave two traces with the same sources. If your test file reads environment variables, check that they are the same'
     : `${changes.join(' and ')} changed`;
   const words = `${isNondeterministic ? '' : 'as expected, '}NOT the same trace`;
   progress.line(`${words}: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
