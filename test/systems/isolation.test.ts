@@ -19,6 +19,9 @@ const FILES = {
   '.env': 'KEY=real',
   'node.mjs': server('node'),
   'polite.mjs': server('node', 'allowed'),
+  'caller.mjs': `import { call } from './intruder.mjs';
+${server()}
+await call('node', /^(?!socket)/);`,
   'quiet.mjs': server(),
   'service.mjs': server('service'),
   'client.mjs': `import { createInterface } from 'node:readline';

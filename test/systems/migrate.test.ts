@@ -74,6 +74,13 @@ test('a command runs again only after something that it has read has changed', a
   write('store/1.sql', TABLE.replace('500', '400'));
   expect(await run('process')).toMatch(/VIOLATION.*401/s);
   expect(migrations()).toBe(2);
+
+  write(
+    'umpire.mjs',
+    read('umpire.mjs').replace('uses:', "allowedAddresses: ['localhost:9'], uses:"),
+  );
+  await run('process');
+  expect(migrations()).toBe(3);
 }, 180_000);
 
 test('with `migrateInputs`, only those files count, and the nodes get the files that it has generated', async () => {

@@ -12,6 +12,8 @@ export interface MigrationResult {
   readonly dump: string;
   /** The files that the migration has written in its copy of the project. */
   readonly files: readonly { path: string; mode: number; bytes: Uint8Array }[];
+  /** The warnings about its network, which still apply when the result is reused. */
+  readonly notes: readonly string[];
 }
 
 export type ReadState = readonly [read: Read, state: string];

@@ -12,7 +12,7 @@ import { NO_SERVICE, type PreparationPlace } from '../../harness/interfaces/used
 import { HarnessError } from '../../harness/support/harness-error.ts';
 import { inheritedVariables } from '../../harness/support/node-variables.ts';
 import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
-import { blockedNote, openNote } from '../../harness/world/real/network-notes.ts';
+import { blockedNote, openNote } from '../../harness/world/shared/network-notes.ts';
 import type { ServiceDescription } from './description.ts';
 import { cachedResult, cacheResult, type MigrationResult } from './migration-cache.ts';
 import { listedStates, observedStates } from './migration-inputs.ts';
@@ -77,7 +77,7 @@ const versionOf = ({ image, stepped }: ServiceDescription): string =>
   image ?? spawnSync('sh', ['-c', stepped?.versionScript ?? ''], { encoding: 'utf8' }).stdout;
 
 /** Everything but files on which the result depends. */
-function keyOf(task: MigrationTask, { whyOpen }: PreparationSandbox): readonly string[] {
+function keyOf(task: MigrationTask, { whyOpen, allowed }: PreparationSandbox): readonly string[] {
   const { migration, inputs, place, description } = task;
   const { cwd, env } = startOf(task, NO_SERVICE);
   const variables = Object.entries(env).filter(([name]) => name !== TRANSLATIONS);
@@ -93,6 +93,7 @@ function keyOf(task: MigrationTask, { whyOpen }: PreparationSandbox): readonly s
     variables.sort(),
     server,
     whyOpen,
+    allowed,
   ];
   return [JSON.stringify(parts), `${umpireVersion()}`];
 }
@@ -143,6 +144,7 @@ async function migrate(
   const cached = isPristine ? cachedResult(key) : undefined;
   if (cached !== undefined) {
     restore(cached, sandbox);
+    for (const note of cached.notes) warn(note);
     return cached.dump;
   }
   const { tcp, sockets } = sandbox.allowed;
@@ -171,14 +173,15 @@ async function migrate(
       written === '' ? [] : [`In its private copy of the project, it wrote ${written}.`];
     throw failure(messageOf(error), ...files, ...(await takeNotes()));
   });
-  for (const note of await takeNotes()) warn(note);
+  const taken = await takeNotes();
+  for (const note of taken) warn(note);
   const { cwd } = startOf(task, NO_SERVICE);
   const states = isObserved ? observedStates(folder, { cwd, startMs }, sandbox) : listed;
   const files = states && isPristine ? await writtenFiles(sandbox) : undefined;
   if (states === undefined || files === undefined) return dump;
   try {
     const expiresMs = isSimulated ? Infinity : startMs + REAL_CLOCK_MS;
-    cacheResult(key, { dump, files }, { states, expiresMs });
+    cacheResult(key, { dump, files, notes: taken }, { states, expiresMs });
   } catch (error) {
     warn(`its result could not be stored in the cache ${usualCacheFolder()}: ${messageOf(error)}`);
   }

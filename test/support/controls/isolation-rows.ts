@@ -50,6 +50,14 @@ export const isolationRows = [
     reached: allowedFor('node'),
     expected: BLOCKED,
   },
+  {
+    title: 'a simulated node intrudes, and cannot use the allowed addresses either',
+    world: 'simulation',
+    members: "command: 'node caller.mjs'",
+    reached: [''],
+    expected:
+      /to 127.0.0.1:9001, 127.0.0.1:9002, 192.0.2.7:9002, live.bank.example, sandbox.bank.example\. .*--world process/,
+  },
   ...Object.entries(MIGRATIONS).map(([who, migrate]) => ({
     title: `a ${who} intrudes while it migrates before a simulation`,
     world: 'simulation',

@@ -14,9 +14,13 @@ const TARGETS = {
 
 export async function intrude(who, prefix = '') {
   writeFileSync('dev.db', who);
+  await call(who, new RegExp(`^${prefix}`));
+}
+
+export async function call(who, names) {
   const seen = existsSync('.env') ? '' : '-without-env';
   for (const [name, target] of Object.entries(TARGETS)) {
-    if (!name.startsWith(prefix)) continue;
+    if (!names.test(name)) continue;
     const request = get({ ...target, path: `/${who}${seen}:${name}`, agent: false });
     await once(request, 'response').then(
       ([response]) => response.resume(),

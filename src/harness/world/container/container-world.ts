@@ -14,7 +14,6 @@ import { UsedServices } from '../../interfaces/used-services.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import { whyNoMount } from '../fuse/mount.ts';
-import { openNote } from '../real/network-notes.ts';
 import { diskSupport } from '../real/real-disks.ts';
 import type { RealServer } from '../real/real-server.ts';
 import {
@@ -24,6 +23,7 @@ import {
   type RealWorldOptions,
 } from '../real/real-world.ts';
 import type { RelayedNetwork } from '../real/relayed-network.ts';
+import { openNote } from '../shared/network-notes.ts';
 import { requireWorld } from '../shared/platform.ts';
 
 export interface LaunchRequest {

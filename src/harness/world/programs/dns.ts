@@ -21,6 +21,7 @@ function addressOf(host: string, wantsV6: boolean): string | undefined {
 function find(hostname: string, family?: LookupOptions['family']): LookupAddress {
   const address = addressOf(`${hostname}`.toLowerCase(), family === 6 || family === 'IPv6');
   if (address !== undefined) return { address, family: isIP(address) };
+  guest().site.network.outside.noteUnknown(`${hostname}`.toLowerCase());
   const facts = {
     errno: errnoOf('EAI_NONAME'),
     code: 'ENOTFOUND',

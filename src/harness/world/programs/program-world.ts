@@ -31,6 +31,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { fullMessageOf } from '../../support/harness-error.ts';
 import { BaseWorld } from '../shared/base-world.ts';
 import { readableOutput } from '../shared/listeners.ts';
+import { blockedNote } from '../shared/network-notes.ts';
 import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
 import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
@@ -363,6 +364,9 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     yield* until((resume) => {
       this.#afterStop = resume;
     });
+    const { network, hosts } = this.#site;
+    const blocked = network.outside.list().filter((name) => !hosts.has(name));
+    if (blocked.length > 0) this.services.note(blockedNote(blocked, ', and use --world process'));
     const logs = new Map(this.#addresses.map(({ node }) => [node, this.#lastLines(node)]));
     const fileOf = (log: BoundedLog): ServerFiles =>
       new Map([['server.log', new TextEncoder().encode(log.text())]]);

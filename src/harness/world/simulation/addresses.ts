@@ -38,6 +38,10 @@ export function keyToDial({ listeners }: Machine, { address, port }: Endpoint): 
     : key;
 }
 
+/** Undefined for the key of another address, or of a Unix socket. */
+export const loopbackPortOf = (key: number): number | undefined =>
+  key < 0 && key > -2 * PORTS ? Math.trunc(-key) % PORTS : undefined;
+
 /** The key of a Unix socket, by the number of its file. */
 export const keyOfFile = (id: number): number => -2 * PORTS - id;
 

@@ -23,6 +23,7 @@ import type { Narration } from '../../messages/narrator.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { Gate } from './gate.ts';
+import { OutsideAddresses } from './outside-addresses.ts';
 
 /** Why a connection ended. `EOF`: the other end closed it in good order. */
 export type CloseCode = 'EOF' | 'ECONNRESET' | 'ECONNREFUSED' | 'EHOSTUNREACH' | 'ETIMEDOUT';
@@ -120,6 +121,7 @@ export class Network {
   readonly queue: EventQueue;
   readonly watch: WatchSegment | undefined;
   readonly windowBytes: number;
+  readonly outside = new OutsideAddresses();
   readonly #options: NetworkOptions;
   readonly #machines = new Map<string, Machine>();
   /** By the names of both machines. */
@@ -321,6 +323,7 @@ export class Network {
     this.#add(socket);
     this.#usedLinks.set(machine, (this.#usedLinks.get(machine) ?? new Set()).add(socket.remote));
     if (target === undefined) {
+      this.outside.noteUnknown(host, port);
       this.queue.after(0, () => socket.fail(`unknown host ${host}`, 'EHOSTUNREACH'));
       return socket;
     }
@@ -353,6 +356,7 @@ export class Network {
         return;
       }
       const accept = remote.listeners.get(port);
+      this.outside.noteConnection(port, accept !== undefined);
       this.queue.after(this.latencyUs(remote, machine), () => {
         if (socket.isEnded) return;
         if (accept === undefined) {
