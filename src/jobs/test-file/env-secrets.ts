@@ -15,6 +15,10 @@ function isReadableFile(path: string): boolean {
   }
 }
 
+/** Unlike dotenv, `parseEnv` does not end a line at a carriage return. */
+const textOf = (path: string): string =>
+  new TextDecoder().decode(readFileSync(path)).replaceAll(/\r\n?/g, '\n');
+
 /** Reads the files in the folder of the test file, and in the folders above it up to the project's root. */
 export function noteSecretsOfEnvFiles(testFile: string): void {
   const start = realpathSync(dirname(testFile));
@@ -23,8 +27,7 @@ export function noteSecretsOfEnvFiles(testFile: string): void {
     const paths = readdirSync(folder)
       .filter((name) => ENV_FILE.test(name))
       .map((name) => join(folder, name));
-    for (const path of paths.filter(isReadableFile))
-      noteSecrets(parseEnv(new TextDecoder().decode(readFileSync(path))), 'test');
+    for (const path of paths.filter(isReadableFile)) noteSecrets(parseEnv(textOf(path)), 'test');
     if (folder === root) break;
   }
 }
