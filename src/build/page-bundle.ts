@@ -13,7 +13,7 @@ export interface PageAssets {
 /** Their files, below the folder of the bundles. */
 export const ASSET_FILES: PageAssets = { script: 'report/page.js', style: 'report/page.css' };
 
-export const PAGE_SCRIPT = 'src/report/browser/app.ts';
+const PAGE_SCRIPT = 'src/report/browser/app.ts';
 
 /** `inputs` are the files in the script, as paths from the project's root. */
 export function bundlePage(): PageAssets & { readonly inputs: readonly string[] } {

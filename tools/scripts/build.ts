@@ -11,9 +11,9 @@
  *   dist/licenses.txt   licenses of the packages that were bundled; the image takes its copy from dist/server
  *   dist/sbom.cdx.json  the same packages with their versions, as a software bill of materials
  */
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build, type OutputFile, transform } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
@@ -22,24 +22,25 @@ import {
   type BuiltPatch,
   builtProgram,
   bundleServer,
-  type SourcePatch,
   withConstants,
 } from '../../src/build/bundle.ts';
 import { projectRoot } from '../../src/build/installation.ts';
 import { exportedModules, moduleSources } from '../../src/build/modules.ts';
 import { NODE_NEEDED } from '../../src/build/node-version.ts';
-import { PAGE_SCRIPT, writePageAssets } from '../../src/build/page-bundle.ts';
+import { writePageAssets } from '../../src/build/page-bundle.ts';
 import { BUILT_COMPILER } from '../../src/build/typescript-project.ts';
 import { BUILT_SEED, sourcesSeed } from '../../src/build/umpire-version.ts';
 import { aimedEntries, patchesOf } from '../../src/systems/zookeeper/zoo.ts';
+import { builtPatch } from './built-patch.ts';
 import { bundledLibraries, licensesOf, sbomOf } from './bundled-libraries.ts';
-import { patchBetween } from './patch-between.ts';
 import { keepReachable } from './reachable-types.ts';
 
 /** It is built into dist/server, which is the context of docker/server/Dockerfile. */
 const IMAGE_CLIENT = 'src/cli/zk-cli.ts';
 
 const COMPILER = join(projectRoot, 'node_modules/typescript/lib/typescript.js');
+
+const PATCHES = patchesOf(aimedEntries());
 
 const programs = [
   IMAGE_CLIENT,
@@ -73,8 +74,13 @@ const forNode = {
   logLevel: 'warning',
 } satisfies BuildOptions;
 
-async function buildExports(): Promise<void> {
-  const { outputFiles } = await build({ ...forNode, entryPoints: modules });
+async function buildExports(inputs: string[]): Promise<void> {
+  const { outputFiles, metafile } = await build({
+    ...forNode,
+    entryPoints: modules,
+    metafile: true,
+  });
+  inputs.push(...Object.keys(metafile.inputs));
   for (const { path, text } of outputFiles.map(withRequire)) write(path, await withConstants(text));
 }
 
@@ -102,49 +108,41 @@ async function buildCompiler(): Promise<void> {
   write(join(BUILT_COMPILER, '..', library), readFileSync(join(COMPILER, '..', library), 'utf8'));
 }
 
-/** The programs and the report's page are bundled elsewhere, so this follows the imports of all entry points again. */
-async function listLibraries(): Promise<void> {
-  const { metafile } = await build({
-    ...forNode,
-    entryPoints: [...Object.values(modules), ...programs, PAGE_SCRIPT],
-    metafile: true,
-  });
-  const inputs = Object.keys(metafile.inputs).map((input) => resolve(projectRoot, input));
-  const libraries = bundledLibraries([...inputs, COMPILER]);
+/** `inputs` are the files of all bundles. */
+function listLibraries(inputs: readonly string[]): void {
+  const paths = inputs.map((input) => resolve(projectRoot, input));
+  const libraries = bundledLibraries([...paths, COMPILER]);
   const licenses = licensesOf(libraries);
   for (const file of ['dist/licenses.txt', 'dist/server/licenses.txt']) write(file, licenses);
   write('dist/sbom.cdx.json', sbomOf(libraries));
 }
 
-async function buildPrograms(): Promise<void> {
-  const patches: BuiltPatch[] = [];
-  for (const entryPoint of programs) {
-    const file =
-      entryPoint === IMAGE_CLIENT ? 'dist/server/container/zk-cli.js' : builtProgram(entryPoint);
-    const bundle = async (...changes: SourcePatch[]): Promise<string> => {
-      await bundleServer({
-        entryPoint,
-        patches: changes,
-        outputFile: scratch,
-        hasSourceMap: false,
-      });
-      return readFileSync(scratch, 'utf8');
-    };
-    const text = await bundle();
-    write(file, text);
-    for (const source of patchesOf(aimedEntries())) {
-      // Every module stands below a comment with its path.
-      if (!text.includes(`\n// ${source.file}\n`)) continue;
-      patches.push({ source, built: { file, ...patchBetween(text, await bundle(source)) } });
-    }
-  }
-  write(BUILT_PATCHES, JSON.stringify(patches));
+async function buildProgram(entryPoint: string, inputs: string[]): Promise<BuiltPatch[]> {
+  const file =
+    entryPoint === IMAGE_CLIENT ? 'dist/server/container/zk-cli.js' : builtProgram(entryPoint);
+  const outputFile = join(projectRoot, file);
+  await bundleServer({ entryPoint, outputFile, hasSourceMap: false, inputs });
+  const text = readFileSync(outputFile, 'utf8');
+  return PATCHES.flatMap((source) => {
+    const built = builtPatch(text, readFileSync(join(projectRoot, source.file), 'utf8'), source);
+    return built === undefined ? [] : { source, built: { file, ...built } };
+  });
 }
 
-function buildTypes(): void {
-  const tsc = 'node_modules/typescript-7/bin/tsc';
-  const options = { cwd: projectRoot, stdio: 'inherit' } as const;
-  execFileSync(process.execPath, [tsc, '-p', 'tsconfig.build.json'], options);
+async function buildPrograms(inputs: string[]): Promise<void> {
+  const patches = await Promise.all(programs.map((program) => buildProgram(program, inputs)));
+  const changes = patches.flat().filter(({ built }) => built.find !== built.replacement);
+  const missing = PATCHES.find((patch) => !changes.some(({ source }) => source === patch));
+  if (missing !== undefined) throw new Error(`no program has this code: ${missing.find}`);
+  write(BUILT_PATCHES, JSON.stringify(patches.flat()));
+}
+
+/** `npm run verify` checks the types. */
+async function buildTypes(): Promise<void> {
+  const tsc = ['node_modules/typescript-7/bin/tsc', '-p', 'tsconfig.build.json', '--noCheck'];
+  const child = spawn(process.execPath, tsc, { cwd: projectRoot, stdio: 'inherit' });
+  const [code] = await once(child, 'exit');
+  if (code !== 0) throw new Error('the declarations could not be written');
   keepReachable(
     join(projectRoot, 'dist/types'),
     exportedModules().map(({ source }) => source.replace(/\.ts$/, '.d.ts')),
@@ -159,19 +157,13 @@ function write(file: string, text: string): void {
 }
 
 rmSync(join(projectRoot, 'dist'), { recursive: true, force: true });
-process.stdout.write('Building the package: a minute\n');
-const scratch = join(mkdtempSync(join(tmpdir(), 'umpire-build-')), 'program.mjs');
-try {
-  buildTypes();
-  await buildExports();
-  await buildPrograms();
-  await buildCompiler();
-  await listLibraries();
-  writePageAssets(join(projectRoot, 'dist'));
-  write(BUILT_SEED, sourcesSeed());
-  process.stdout.write(
-    'Built the package in dist. Next: npm pack, or node dist/server/main.js zoo.cfg\n',
-  );
-} finally {
-  rmSync(dirname(scratch), { recursive: true, force: true });
-}
+process.stdout.write('Building the package\n');
+// With its default, the garbage collector of esbuild and tsc takes a large part of their time.
+process.env.GOGC ??= '400';
+const inputs: string[] = [];
+await Promise.all([buildTypes(), buildExports(inputs), buildPrograms(inputs), buildCompiler()]);
+listLibraries([...inputs, ...writePageAssets(join(projectRoot, 'dist'))]);
+write(BUILT_SEED, sourcesSeed());
+process.stdout.write(
+  'Built the package in dist. Next: npm pack, or node dist/server/main.js zoo.cfg\n',
+);

@@ -6,9 +6,9 @@ export interface TextPatch {
 
 /**
  * Replacing `find`, which occurs exactly once in `before`, by `replacement` gives `after`. Both are whole lines, and
- * as few as that allows.
+ * as few as that allows. If `before` is a part of a text, `find` also occurs once in that `whole` text.
  */
-export function patchBetween(before: string, after: string): TextPatch {
+export function patchBetween(before: string, after: string, whole = before): TextPatch {
   const old = before.split('\n');
   const fresh = after.split('\n');
   const shorter = Math.min(old.length, fresh.length);
@@ -20,7 +20,7 @@ export function patchBetween(before: string, after: string): TextPatch {
   if (head === shorter - tail) head--;
   for (; head >= 0; head--) {
     const find = old.slice(head, old.length - tail).join('\n');
-    if (find !== '' && before.indexOf(find) === before.lastIndexOf(find)) {
+    if (find !== '' && whole.indexOf(find) === whole.lastIndexOf(find)) {
       return { find, replacement: fresh.slice(head, fresh.length - tail).join('\n') };
     }
   }
