@@ -20,7 +20,7 @@ const FINDINGS: StoredFormat = { name: 'a list of findings', version: 1 };
 
 /** The evidence that the project keeps. */
 const keptDirectory = join(projectRoot, 'evidence');
-const goldenDirectory = join(projectRoot, 'spec/claims/golden');
+const findingsDirectory = join(keptDirectory, 'models');
 
 export function evidencePath(directory: string, claim: string, world: string): string {
   return join(directory, `${claim}.${world}.json`);
@@ -85,7 +85,7 @@ export interface SavedFindings {
   readonly findings: ModelFindings;
 }
 
-const savedPath = (claim: string): string => join(goldenDirectory, `${claim}.json`);
+const savedPath = (claim: string): string => join(findingsDirectory, `${claim}.json`);
 
 /** Undefined where nothing was saved. */
 export function readFindings(claim: string): SavedFindings | undefined {
@@ -95,7 +95,7 @@ export function readFindings(claim: string): SavedFindings | undefined {
 }
 
 export function writeFindings(claim: string, saved: SavedFindings): void {
-  mkdirSync(goldenDirectory, { recursive: true });
+  mkdirSync(findingsDirectory, { recursive: true });
   writeFileSync(
     savedPath(claim),
     `${JSON.stringify({ v: FINDINGS.version, ...saved }, null, 1)}\n`,

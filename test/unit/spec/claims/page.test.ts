@@ -57,7 +57,7 @@ test('the words for readers are about claims that exist', () => {
 });
 
 test('every saved question has a Chinese text, and every story describes one saved counterexample', () => {
-  const folder = new URL('../../../../spec/claims/golden/', import.meta.url);
+  const folder = new URL('../../../../evidence/models/', import.meta.url);
   const traces: string[] = [];
   for (const file of readdirSync(folder)) {
     const saved = JSON.parse(readFileSync(new URL(file, folder), 'utf8'));
