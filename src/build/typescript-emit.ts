@@ -75,16 +75,11 @@ function traitsOf(project: Project, source: TypeScript.SourceFile): ReadonlySet<
 }
 
 /** Without "type": "module", a file is CommonJS if it needs that, or if it belongs to a project and is not a test file. */
-function isCommonJsFile(
-  project: Project,
-  source: TypeScript.SourceFile,
-  isRequired: boolean,
-): boolean {
+function isCommonJsFile(project: Project, source: TypeScript.SourceFile): boolean {
   const { ts, config } = project;
   const traits = traitsOf(project, source);
   if (source.fileName.endsWith('.cts')) return true;
   if (traits.has('top-level await')) return false;
-  if (isRequired) return true;
   const options = { moduleResolution: ts.ModuleResolutionKind.Node16 };
   const format = ts.getImpliedNodeFormatForFile(source.fileName, undefined, ts.sys, options);
   if (format === ts.ModuleKind.ESNext) return false;
@@ -117,14 +112,13 @@ function programWith(
   project: Project,
   options: TypeScript.CompilerOptions,
   { fileName, text }: TypeScript.SourceFile,
-  isRequired: boolean,
 ): TypeScript.Program {
   const { ts, config } = project;
   const usual = ts.createCompilerHost(options, true);
   const getSourceFile: typeof usual.getSourceFile = (...given) => {
     const source = usual.getSourceFile(...given);
     if (source?.isDeclarationFile === false) {
-      const isCommonJs = isCommonJsFile(project, source, isRequired);
+      const isCommonJs = isCommonJsFile(project, source);
       source.impliedNodeFormat = isCommonJs ? ts.ModuleKind.CommonJS : ts.ModuleKind.ESNext;
     }
     return source;
@@ -136,7 +130,7 @@ function programWith(
     const alone = { isolatedModules: true, noResolve: true, noLib: true };
     return ts.createProgram([fileName], { ...options, ...alone }, host);
   }
-  const key = JSON.stringify([options, isRequired]);
+  const key = JSON.stringify(options);
   const known = programs.get(key);
   const source = known?.getSourceFile(fileName);
   if (source?.text === text && known?.isSourceFileFromExternalLibrary(source) === false)
@@ -180,8 +174,8 @@ function forCommonJs(
   };
 }
 
-/** Throws an error with the code `UNTRANSLATED` for a mistake in the file or in its tsconfig.json. `isRequired` asks for CommonJS, if possible. */
-export function emitFile(file: string, isRequired: boolean): Translated {
+/** Throws an error with the code `UNTRANSLATED` for a mistake in the file or in its tsconfig.json. */
+export function emitFile(file: string): Translated {
   const project = projectOf(file);
   const { ts } = project;
   const parsed = ts.createSourceFile(
@@ -191,7 +185,7 @@ export function emitFile(file: string, isRequired: boolean): Translated {
     true,
   );
   const traits = traitsOf(project, parsed);
-  const isCommonJs = isCommonJsFile(project, parsed, isRequired);
+  const isCommonJs = isCommonJsFile(project, parsed);
   const options = optionsOf(project);
   // The compiler would drop it.
   if (traits.has('parameter decorator') && options.experimentalDecorators !== true)
@@ -203,7 +197,7 @@ export function emitFile(file: string, isRequired: boolean): Translated {
   options.module = isClassic ? ts.ModuleKind.CommonJS : ts.ModuleKind.Node16;
   // Default imports of tsx need this option. A build without it may call a namespace.
   if (!(isClassic && traits.has('namespace import'))) options.esModuleInterop = true;
-  const program = programWith(project, options, parsed, isRequired);
+  const program = programWith(project, options, parsed);
   const source = program.getSourceFile(file) as TypeScript.SourceFile;
   const [mistake] = program.getSyntacticDiagnostics(source);
   if (mistake !== undefined) throw untranslated(file, describeDiagnostic(ts, mistake));

@@ -4,7 +4,6 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import Module from 'node:module';
 import { join, resolve, sep } from 'node:path';
 import process from 'node:process';
 import { projectRoot } from './installation.ts';
@@ -49,19 +48,8 @@ function shared<T>(folder: string, name: string, compute: () => T): T {
   return answer;
 }
 
-/** The files that this thread runs as CommonJS, although they are ES modules. */
-const required = new Set<string>();
-
 export function translate(file: string): Translated {
-  const isRequired = required.has(file);
-  const question = [file, readFileSync(file, 'utf8'), `${isRequired}`];
-  return remembered(question, () => emitFile(file, isRequired));
-}
-
-/** Before version 22.15, Node.js passes no import of a required ES module to the hooks. So that becomes CommonJS, as in tsx. */
-export function translateRequired(file: string): Translated {
-  if (!('registerHooks' in Module) && !translate(file).isCommonJs) required.add(file);
-  return translate(file);
+  return remembered([file, readFileSync(file, 'utf8')], () => emitFile(file));
 }
 
 /** The file that the compiler finds for an import, and whether it belongs to a package. */

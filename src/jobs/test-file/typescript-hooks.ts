@@ -7,12 +7,7 @@ import { readFileSync } from 'node:fs';
 import Module, { isBuiltin, type LoadHookSync, type ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { withOriginalPlaces } from '../../build/source-maps.ts';
-import {
-  isTypeScriptFile,
-  sourceFor,
-  translate,
-  translateRequired,
-} from '../../build/typescript-sources.ts';
+import { isTypeScriptFile, sourceFor, translate } from '../../build/typescript-sources.ts';
 
 export interface HookData {
   /** The address of this module. */
@@ -137,7 +132,7 @@ export function install(data: HookData): void {
     const usual = extensions[ending];
     extensions[ending] = (module, file) => {
       if (usual !== undefined && !isOfUser(file)) return usual(module, file);
-      const { code, isCommonJs, hasVariables } = translateRequired(file);
+      const { code, isCommonJs, hasVariables } = translate(file);
       if (isCommonJs && hasVariables) module.exports = new Proxy(module.exports, announcing);
       module._compile(code, file, isCommonJs ? 'commonjs' : 'module');
     };

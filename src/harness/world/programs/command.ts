@@ -10,7 +10,7 @@ import { HOME } from './file-paths.ts';
 
 /** Options of Node that change nothing in a simulation. */
 const IDLE_OPTION =
-  /^--(no-warnings|no-deprecation|enable-source-maps|experimental-(strip|transform)-types|max-[a-z-]+-size=\d+|import=tsx)$/;
+  /^--(no-warnings|no-deprecation|enable-source-maps|(experimental-)?strip-types|max-[a-z-]+-size=\d+|import=tsx)$/;
 
 const OF_WORLD = { HOME, TMPDIR: `${HOME}/tmp`, TZ: undefined, [TRANSLATIONS]: undefined };
 
