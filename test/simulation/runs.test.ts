@@ -167,7 +167,6 @@ describe('a harness that cannot be trusted says so', () => {
     const plan = planOf('counter', ['none']);
     const broken: Workload = {
       ...workloadOf(plan),
-      // biome-ignore lint/correctness/useYield: it breaks before its first request.
       *operation() {
         throw new TypeError('the workload is broken');
       },

@@ -75,7 +75,10 @@ function renamed(code: string, range: Range, visible: ReadonlySet<string>): stri
   for (const { name, scope, identifiers, references } of manager.scopes.flatMap(
     (one) => one.variables,
   )) {
-    const uses = [...identifiers, ...references.map(({ identifier }) => identifier)] as Node[];
+    const uses = [
+      ...identifiers,
+      ...references.map(({ identifier }) => identifier),
+    ] as unknown as Node[];
     const inside = uses.filter((use) => overlaps(use, range));
     if (inside.length === 0) continue;
     const found = [...visible].filter((one) => one === name || one.replace(/\d+$/, '') === name);

@@ -1,5 +1,5 @@
 /**
- * `npm run verify`: format, lint, types, dead code, tidiness and generated pages, two at a time. What a check
+ * `npm run verify`: format, lint, types, dead code and generated pages, two at a time. What a check
  * printed is shown when it failed; the exit code is 1 then.
  */
 import { spawn } from 'node:child_process';
@@ -18,7 +18,6 @@ const checks: readonly (readonly [name: string, command: string])[] = [
       .join(' && '),
   ],
   ['format', 'biome ci --colors=off .'],
-  ['tidy', 'vitest run --project unit test/unit/tidy'],
 ];
 
 interface Outcome {

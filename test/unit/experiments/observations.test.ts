@@ -94,7 +94,6 @@ describe('scripts', () => {
 
   test('what a script throws is its ending', () => {
     const endings: { ok: boolean }[] = [];
-    // biome-ignore lint/correctness/useYield: it ends before it could.
     function* script(): Script<void> {
       throw new Error('no server');
     }

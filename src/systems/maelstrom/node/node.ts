@@ -37,7 +37,6 @@ export type Steps<T> = Generator<Wait, T, unknown>;
 
 /** The fields of a reply. Its type is that of the request with `_ok`. */
 type Reply = object | undefined;
-// biome-ignore lint/suspicious/noConfusingVoidType: a handler without a `return` returns void.
 type HandlerResult = Reply | void | Steps<Reply | void>;
 type Handler = (request: Body, from: string) => HandlerResult;
 
