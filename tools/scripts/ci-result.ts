@@ -1,5 +1,5 @@
 /**
- * The last lines of `.ci/run`: `ci-result.ts [--report STEP=FILE]… [--failed STEP]… [--skipped STEP]…`, with vitest's JSON reports.
+ * The last lines of `.ci/run`: `ci-result.ts [--report STEP=FILE]… [--failed STEP]… [--skipped STEP]… [--times FOLDER]`, with vitest's JSON reports.
  * A skip counts as failed, unless `.ci/allowed-skips.json` gives a reason for its step, or for the file of its test.
  */
 import { readFileSync } from 'node:fs';
@@ -7,11 +7,14 @@ import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { JsonTestResults } from 'vitest/node';
 import { messageOf } from '../../src/base/thrown.ts';
+import { summarizeTimes } from './ci-times.ts';
 
 const ALLOWED = '.ci/allowed-skips.json';
 const reasons = JSON.parse(readFileSync(ALLOWED, 'utf8')) as Record<string, string>;
 const list = { type: 'string', multiple: true } as const;
-const { values } = parseArgs({ options: { report: list, failed: list, skipped: list } });
+const { values } = parseArgs({
+  options: { report: list, failed: list, skipped: list, times: { type: 'string' } },
+});
 
 let passed = 0;
 const failures: string[] = [];
@@ -59,6 +62,7 @@ for (const report of values.report ?? []) {
 for (const step of failedSteps) failures.push(`the step "${step}"`);
 for (const step of values.skipped ?? []) countSkip(step, `the step "${step}"`);
 
+if (values.times !== undefined) console.log(summarizeTimes(values.times).join('\n'));
 for (const skip of new Set(skips)) console.log(`skipped: ${skip}`);
 for (const failure of failures) console.log(`FAILED: ${failure}`);
 console.log(`${passed} passed, ${failures.length} failed, ${skips.length} skipped`);

@@ -1,35 +1,18 @@
 /** Starts the longest files first, so that no core is idle at the end. A new clone has no times of earlier runs for that. */
 import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import times from './file-times.json' with { type: 'json' };
 
-/**
- * Files and folders in the order of their start. All others follow, project by project, because a worker serves only one project.
- * `.ci/run` prints the files that take longest.
- */
-export const FIRST: readonly string[] = [
-  'test/manual/pages.test.ts',
-  'test/planted/planted-bugs.test.ts',
-  'test/container/compose-files.test.ts',
-  'test/systems/example-systems.test.ts',
-  'test/process/main-job.test.ts',
-  'test/process/disk-verdicts.test.ts',
-  'test/planted/',
-  'test/bench/',
-  'test/process/users-jobs.test.ts',
-  'test/process/namespaces.test.ts',
-  'test/process/runtime-bugs.test.ts',
-  'test/container/',
-  'test/systems/',
-  'test/simulation/evidence-experiments.test.ts',
-];
+/** A worker serves only one project, so shorter files stay in the order of their projects. */
+const LONG_SECONDS = 30;
 
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rankOf = ({ moduleId }: TestSpecification): number => {
+    const secondsOf = ({ moduleId }: TestSpecification): number => {
       const path = relative(this.ctx.config.root, moduleId).replaceAll('\\', '/');
-      const rank = FIRST.findIndex((first) => path.startsWith(first));
-      return rank === -1 ? FIRST.length : rank;
+      const wall = times[path]?.wall ?? 0;
+      return wall < LONG_SECONDS ? 0 : wall;
     };
-    return (await super.sort(files)).sort((a, b) => rankOf(a) - rankOf(b));
+    return (await super.sort(files)).sort((a, b) => secondsOf(b) - secondsOf(a));
   }
 }

@@ -1,8 +1,6 @@
 /** CI calls `npm test` and `npm run test:real`, so a test file that neither runs would decay unseen. */
-import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
-import { FIRST } from '../../support/setup/sequencer.ts';
 import { readSources } from './imports.ts';
 
 test('each test file is in one project that CI runs', () => {
@@ -16,8 +14,4 @@ test('each test file is in one project that CI runs', () => {
   // test/process/namespaces.test.ts runs the project `namespace`.
   const run = [...projects.map(([, name]) => name), 'namespace'];
   expect([...new Set(folders)].sort()).toEqual(run.sort());
-});
-
-test('the files that start first exist', () => {
-  expect(FIRST.filter((path) => !existsSync(path))).toEqual([]);
 });

@@ -1,5 +1,9 @@
 import { execFileSync } from 'node:child_process';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { summarizeTimes } from '../../../../tools/scripts/ci-times.ts';
 import { startTimes } from '../../../support/setup/times.ts';
 import { timesTable } from '../../../support/setup/times-reporter.ts';
 
@@ -19,4 +23,17 @@ test('a project has the sum of its processor times, and the span of its wall tim
     ...['8 s 5 s one', '2 s 1 s two', '10 s 6 s all projects'],
     ...['7 s 3 s b', '4 s 2 s a', '2 s 1 s c'],
   ]);
+});
+
+test('CI lists its steps and files by their processor time, and saves the long files', () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'umpire-times-'));
+  const write = (name, text) => writeFileSync(join(folder.path, name), text);
+  write('verify.step', '9.000 1.500 0.500\n');
+  write('test.step', '4.000 6.000 1.000\n');
+  write('one.files', JSON.stringify({ a: { wall: 40.2, processor: 1 } }));
+  write('two.files', JSON.stringify({ b: { wall: 3, processor: 2 } }));
+  const lines = summarizeTimes(folder.path).map((line) => line.trim().replace(/ +/g, ' '));
+  expect(lines.slice(1)).toEqual(['4 s 7 s test', '9 s 2 s verify', '', '3 s 2 s b', '40 s 1 s a']);
+  const saved = JSON.parse(readFileSync(join(folder.path, 'file-times.json'), 'utf8'));
+  expect(saved).toEqual({ a: { wall: 40, processor: 1 } });
 });
