@@ -7,7 +7,7 @@ const source = '../shop/shop.mjs';
 const QUIET = { source, hasNoFaults: true, timeLimitMs: 3000 };
 const QUICK_LOOK = { source, timeLimitMs: 10_000 };
 const lostReplies = { source, world: 'simulation', timeLimitMs: 2000 };
-const under = (fault) => ['--nemesis', fault, '--shrink-budget', '0'];
+const under = (fault) => ['--nemesis', fault];
 const textOf = ({ sentence, reasons }) => [sentence, ...reasons].join('\n');
 
 beforeEach(() => void vi.stubEnv('CI', ''));

@@ -17,7 +17,8 @@ test.each(['asyncpg', 'sqlalchemy', 'celery', 'rq'])(
       '--nodes 1 --nemesis kill,db-lose-reply --time-limit 5s',
       '--time-limit 90s',
     );
-    const environment = { PYTHON, SERVICE };
+    // A service enqueues a lost job again within 12 s.
+    const environment = { PYTHON, SERVICE, CATCH_UP_MS: sized('15000', '') };
     const options = `${SIMULATED} ${faults}`;
     const { output, folder } = await runStack(subject('services.ts'), options, environment);
     expect(output).toContain('✓ PASS');

@@ -18,6 +18,7 @@
 import { prngStream } from '../../../src/base/prng.ts';
 import { faultKinds } from '../../../src/harness/nemesis/faults.ts';
 import { REFUSALS, SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
+import { sized } from '../setup/size.ts';
 
 const FAILURES = ['throws', 'hangs'];
 const OF_READS = [...FAILURES, 'returns nothing', 'returns an old value'];
@@ -117,6 +118,12 @@ const faults = [
   ['redis', { name: 'db-switchover' }],
 ];
 
+/** The simulated servers need a C compiler, so test/systems has these rows. */
+export const hasDatabase = ({ system }) => ['postgres', 'redis'].includes(system);
+
+/** By default a simulation ends with 16 idle minutes, in which a database stays busy. The rows of order-rows.ts test that time. */
+const SHORT_IDLE_TIME = sized({ catchUpMs: 10_000 }, {});
+
 export const faultRows = WORLDS.flatMap((world) =>
   faults
     .filter(([system, kind]) => hasFault(world, system, kind))
@@ -126,6 +133,7 @@ export const faultRows = WORLDS.flatMap((world) =>
         traits: [name, `${system} ${forMs}`],
         ...(name.endsWith('blackhole') && { callLimitMs: 1000 }),
         members: {
+          ...(world === 'simulation' && hasDatabase({ system }) && SHORT_IDLE_TIME),
           ...(name.endsWith('blackhole') && { callLimitMs: 1000 }),
           // With short pauses, a short fault always overlaps an operation.
           ...(world === 'simulation' && forMs === LENGTHS_MS[0] && { pauseMs: 20 }),
@@ -136,15 +144,13 @@ export const faultRows = WORLDS.flatMap((world) =>
     ),
 );
 
-/** The simulated servers need a C compiler, so test/systems has these rows. */
-export const hasDatabase = ({ system }) => ['postgres', 'redis'].includes(system);
-
 /** A program that ends at an error reply. */
 export const refusalRows = REFUSALS.filter((name) => name !== 'stall')
   .flatMap((name) =>
     ['postgres', 'redis'].map((system) => ({
       ...{ title: `${system}: db-${name}`, system, bug: 'exits', timeLimitMs: 2000 },
       script: [{ fault: `db-${name}`, afterMs: 500, forMs: 500 }],
+      members: SHORT_IDLE_TIME,
     })),
   )
   .filter(({ title }) => title !== 'redis: db-terminate');
@@ -190,7 +196,7 @@ export const applicationRows = [
     timeLimitMs: 30_000,
     sentence: /no node sweeps/,
   },
-];
+].map((row) => ({ ...row, members: { ...(row.script && SHORT_IDLE_TIME), ...row.members } }));
 
 /** A setting disables the fault. `faultRows` has each of these faults without the setting. */
 export const disabledRows = [
@@ -204,6 +210,7 @@ export const disabledRows = [
   system,
   database: { settings },
   script: [{ fault, forMs: 200 }],
+  members: SHORT_IDLE_TIME,
   timeLimitMs: 1000,
   concurrency: 1,
 }));

@@ -69,6 +69,8 @@ export async function shrinkRow(row, mayGoOn) {
 export async function runRow(row, folder) {
   const argv = ['test', writeTestFile(folder, row), '--world', row.world, '--seed', '1'];
   argv.push('--concurrency', '3', '--time-limit', `${row.timeLimitMs}ms`, ...(row.argv ?? []));
+  // The result is that of the whole run, so shrinking would only cost time.
+  if (row.world === 'simulation') argv.push('--shrink-budget', '0');
   const { output } = await runDecided(folder, [
     ...argv,
     ...(row.hasNoFaults ? ['--nemesis', 'none'] : []),

@@ -92,7 +92,7 @@ const firstStartRows = [
   settings: {},
   hasNoFaults: true,
   timeLimitMs: 1000,
-  argv: ['--nodes', '3', '--shrink-budget', '0'],
+  argv: ['--nodes', '3'],
   ...row,
 }));
 

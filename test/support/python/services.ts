@@ -1,8 +1,9 @@
 // Four correct, model-written Python services. SERVICE names the service, and PYTHON the interpreter.
+// CATCH_UP_MS shortens the idle time at the end of a run, in which the workers keep polling.
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { postgres, redis } from 'umpire/services';
 
-const { PYTHON = '/usr/bin/python3', SERVICE = 'asyncpg' } = process.env;
+const { PYTHON = '/usr/bin/python3', SERVICE = 'asyncpg', CATCH_UP_MS } = process.env;
 
 const gunicorn = (app: string): string =>
   `${PYTHON} -m gunicorn '${app}' --bind $HOST:$PORT --threads 4`;
@@ -46,6 +47,7 @@ const system = defineSystem({
 export const workload = defineWorkload(system, {
   name: 'orders',
   pauseMs: service.hasQueue ? 500 : 100,
+  ...(CATCH_UP_MS && { catchUpMs: Number(CATCH_UP_MS) }),
   requests: { order: { method: 'POST', path: (id) => `/orders/${id}`, idempotent: true } },
   invariants: { 'each order gets one receipt': { exactlyOnce: 'SELECT order_id FROM receipts' } },
 });
