@@ -110,27 +110,23 @@ test('a simulation shares its clock with the migration, and repeats with an empt
   expect([migrations(), traceHash()]).toEqual([2, first]);
 }, 180_000);
 
-test('the result has the settings and the grants that pg_dumpall leaves out', async () => {
+test('a command gets the variables of the nodes, and its result has the settings and the grants that pg_dumpall leaves out', async () => {
   const app = `${COUNT_PETS.split('export const read')[0]}
   export const read = async () => (await pool.query(\`SELECT concat_ws(' ', current_setting('work_mem'),
     current_setting('lock_timeout'), has_database_privilege('ann', 'postgres', 'CREATE'), count(*)) AS text FROM pets\`)).rows[0].text;`;
-  const system = `psql -c "ALTER SYSTEM SET work_mem = 7168"`;
-  const { run, write } = project(
-    `postgres({ migrate: 'node run.mjs && ${system}' })`,
-    app,
-    '7MB 9s t 500',
-  );
+  const command = [
+    'DATABASE_URL=$OWN_URL node run.mjs',
+    'test $CACHE_PORT = 0',
+    'psql -c "ALTER SYSTEM SET work_mem = 7168"',
+  ].join(' && ');
+  const service = `postgres({ migrate: '${command}' }), cache: redis()`;
+  const environment = `environment: ({ db, cache }) => ({ OWN_URL: db.url, CACHE_PORT: String(cache.port) })`;
+  const { run, write } = project(service, app, '7MB 9s t 500', environment);
   write(
     'store/1.sql',
     `${TABLE} ALTER ROLE ALL SET lock_timeout = 9000; CREATE ROLE ann; GRANT CREATE ON DATABASE postgres TO ann`,
   );
   expect(await run('simulation')).toContain('PASS');
-}, 90_000);
-
-test('a command gets the variables of the nodes, with the temporary server', async () => {
-  const service = `postgres({ migrate: 'DATABASE_URL=$OWN_URL node run.mjs && test $CACHE_PORT = 0' }), cache: redis()`;
-  const environment = `environment: ({ db, cache }) => ({ OWN_URL: db.url, CACHE_PORT: String(cache.port) })`;
-  expect(await project(service, COUNT_PETS, 500, environment).run('simulation')).toContain('PASS');
 }, 90_000);
 
 test('a function gets the address of the server', async () => {

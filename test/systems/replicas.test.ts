@@ -16,7 +16,6 @@ const simulate = (workload: string, nemesis: string, environment = {}) =>
   );
 
 test.each([
-  ['stale-read', 'db-lag', /stale/i],
   ['session-lock', 'none --time-limit 8s', /is behind PgBouncer in transaction mode/],
   ['failover', 'db-promote', LOSS],
   ['redis-failover', 'db-promote', LOSS],
@@ -30,15 +29,19 @@ test.each([
   expect(fixed.run.readResult().reasons.join()).not.toMatch(/asynchronous|PgBouncer/);
 });
 
-test('a later failover is not named as the cause of a stale read', async () => {
+test('a stale read is found and not blamed on a later failover, and its fix passes', async () => {
   const { output, verified } = await simulate('stale-read', 'db-lag,db-promote');
   expect(
     verified()
       .map(({ kind }) => kind)
       .slice(0, 2),
   ).toEqual(['db-lag', 'db-promote']);
-  expect(output).toContain('Stale read');
+  expect(output).toMatch(/VIOLATION +Stale read/);
   expect(output).not.toMatch(LOSS);
+
+  const fixed = await simulate('stale-read', 'db-lag', { FIXED: '1' });
+  expect(fixed.output).toContain('✓ PASS');
+  expect(fixed.run.readResult().reasons.join()).not.toMatch(/asynchronous|PgBouncer/);
 });
 
 test('two synchronous replicas survive promotions and crashes, and the run repeats', async () => {
