@@ -1,4 +1,4 @@
-/** The modules that share their classes: the exports, the command line, and the programs that load a user's files. */
+/** The modules that share their classes: the exports, the command line, helper programs, and the programs that load a user's files. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -44,7 +44,10 @@ export function exportedModules(): ExportedModule[] {
 export const moduleSources = (): Readonly<Record<string, string>> => ({
   ...Object.fromEntries(exportedModules().map(({ name, source }) => [name, source])),
   umpire: 'src/cli/main.ts',
+  'disk-main': 'src/harness/world/fuse/disk-main.ts',
   'file-worker': 'src/jobs/test-file/file-worker.ts',
+  'interceptor-main': 'src/harness/world/namespace/interceptor-main.ts',
+  'listeners-main': 'src/harness/world/isolation/listeners-main.ts',
   'module-main': 'src/harness/world/module/module-main.ts',
   'node-worker': 'src/systems/maelstrom/node-worker.ts',
   'own-code-main': 'src/jobs/test-file/own-code-main.ts',

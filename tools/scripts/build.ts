@@ -52,9 +52,6 @@ const programs = [
   'src/cli/commands/spec/spec-worker.ts',
   'src/harness/world/container/agent.ts',
   'src/harness/world/container/watchdog-main.ts',
-  'src/harness/world/fuse/disk-main.ts',
-  'src/harness/world/isolation/listeners-main.ts',
-  'src/harness/world/namespace/interceptor-main.ts',
 ];
 
 const modules = moduleSources();

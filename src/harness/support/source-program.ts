@@ -1,11 +1,10 @@
-/** Finds a helper program of Umpire, in the package or in a clone. */
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { isBuilt, projectRoot } from '../../build/installation.ts';
+/** Finds a helper program of Umpire. Its source is listed in `moduleSources`. */
+import { basename, join } from 'node:path';
+import { bundleFolder, projectRoot } from '../../build/installation.ts';
 
 /** The arguments with which `node` runs it. `path` begins below `src`, and has no ending. */
-export function sourceProgram(path: string): readonly string[] {
-  if (isBuilt) return [join(projectRoot, `dist/${path}.js`)];
-  const main = join(projectRoot, `src/${path}.ts`);
-  return ['--import', createRequire(main).resolve('tsx'), main];
-}
+export const sourceProgram = (path: string): readonly string[] => [
+  bundleFolder === undefined
+    ? join(projectRoot, `src/${path}.ts`)
+    : join(bundleFolder, `${basename(path)}.js`),
+];
