@@ -26,6 +26,8 @@ const additions = (name: string, setting: string) =>
     setup: (db) => db.query("CREATE OR REPLACE TABLE lists (items TEXT) SELECT '' AS items"),
     draw: (_, id) => ({ f: 'add', value: id }),
     final: [{ f: 'read' }],
+    // There is no replica, so Umpire need not wait for late writes.
+    catchUpMs: 0,
     operations: {
       add: async (db, { value }) => {
         await db.query(`SET ${setting}`);

@@ -38,6 +38,8 @@ const inserts = (name: string, options: string) =>
     pauseMs: 50,
     script: Array.from({ length: 3 }, () => ({ fault: 'power-loss', forMs: 100 })),
     final: [{ f: 'read' }],
+    // There is no replica, so Umpire need not wait for late writes.
+    catchUpMs: 0,
     operations: {
       add: async (db, { value }) => {
         await db.query('INSERT INTO numbers VALUES ($1)', [value]);

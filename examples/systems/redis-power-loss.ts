@@ -39,6 +39,8 @@ export const workloads = ['everysec', 'always'].map((name) =>
     // A power loss directly after a flush takes nothing, so there are several.
     script: Array.from({ length: 6 }, () => ({ fault: 'power-loss', afterMs: 300, forMs: 20 })),
     final: [{ f: 'read' }],
+    // There is no replica, so Umpire need not wait for late writes.
+    catchUpMs: 0,
     operations: {
       add: async (client, { value }) => {
         await client.sadd('numbers', `${value}`);

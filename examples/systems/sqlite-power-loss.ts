@@ -40,6 +40,8 @@ export const workloads = ['full', 'normal'].map((name) =>
     pauseMs: 50,
     script: Array.from({ length: 3 }, () => ({ fault: 'power-loss', forMs: 100 })),
     final: [{ f: 'read' }],
+    // There is no replica, so Umpire need not wait for late writes.
+    catchUpMs: 0,
     operations: {
       add: async (url, { value }) => {
         await (await fetch(`${url}/${value}`, { method: 'POST' })).json();

@@ -22,6 +22,8 @@ export const workload = defineWorkload(system, {
   pauseMs: 100,
   draw: (_, job) => ({ f: 'add', value: job }),
   final: [{ f: 'read' }],
+  // The read itself waits until all jobs are done, so Umpire need not wait for late writes.
+  catchUpMs: 0,
   operations: {
     add: (node, { value }) => call(node, 'POST', `/jobs/${value}`),
     read: (node) => call(node, 'GET', '/done'),

@@ -22,6 +22,8 @@ export const workload = defineWorkload(system, {
   pauseMs: 100,
   draw: (_, order) => ({ f: 'add', value: order }),
   final: [{ f: 'read' }],
+  // There is no replica and no background job, so Umpire need not wait for late writes.
+  catchUpMs: 0,
   operations: {
     add: (node, { value }) => call(node, 'POST', `/charges/${value}`),
     read: (node) => call(node, 'GET', '/charges'),

@@ -28,6 +28,8 @@ export const workload = defineWorkload(system, {
   pauseMs: 100,
   draw: (_, payment) => ({ f: 'add', value: payment }),
   final: [{ f: 'read' }],
+  // There is no replica and no background job, so Umpire need not wait for late writes.
+  catchUpMs: 0,
   operations: {
     add: (node, { value }) => call(node, 'POST', `/payments/${value}`),
     read: (node) => call(node, 'GET', '/payments'),

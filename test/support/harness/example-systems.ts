@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { whyNoFuse } from '../../../src/harness/world/fuse/mount.ts';
 import { whyNoNamespaces } from '../../../src/harness/world/namespace/enter.ts';
 import { commandLineArguments } from '../cli/programs.ts';
+import { sized } from '../setup/size.ts';
 import { decidedResult } from './decided.ts';
 import { toldOf } from './told.ts';
 
@@ -17,6 +18,8 @@ export interface ExampleSystem {
   readonly command?: 'compare';
   /** For a file that names no seed. A drawn plan may have no fault at a useful moment. */
   readonly seed?: string;
+  /** At the small size, for a file without faults whose verdict needs less time than the file has. */
+  readonly timeLimit?: string;
   readonly programs: readonly string[];
   readonly needsNamespaces?: true;
   readonly needsFuse?: true;
@@ -27,6 +30,7 @@ export interface ExampleSystem {
 
 const redis = ['redis-server'];
 const mariadb = ['mariadbd', 'mariadb-install-db'];
+const onMariadb = { programs: mariadb, timeLimit: '1500ms' };
 const sentinel = {
   file: 'redis-sentinel',
   seed: '1d',
@@ -90,19 +94,19 @@ export const exampleSystems: readonly ExampleSystem[] = [
   {
     file: 'mariadb',
     workload: 'default',
-    programs: mariadb,
+    ...onMariadb,
     verdict: 'violation',
     says: /\d+ is lost/,
   },
-  { file: 'mariadb', workload: 'serializable', programs: mariadb, ...passes },
+  { file: 'mariadb', workload: 'serializable', ...onMariadb, ...passes },
   {
     file: 'mariadb-read-skew',
     workload: 'default',
-    programs: mariadb,
+    ...onMariadb,
     verdict: 'violation',
     says: /read the same state of a key, and all changed it/,
   },
-  { file: 'mariadb-read-skew', workload: 'snapshot', programs: mariadb, ...passes },
+  { file: 'mariadb-read-skew', workload: 'snapshot', ...onMariadb, ...passes },
   { ...powerLoss, workload: 'everysec', verdict: 'violation', says: /\blost\b/ },
   { ...powerLoss, workload: 'always', ...passes },
   // With this seed each node loses all that it has not flushed. After a torn write NATS may crash or find no leader instead.
@@ -118,6 +122,7 @@ export const exampleSystems: readonly ExampleSystem[] = [
     ...isolated,
     file: 'postgresql-isolation',
     workload: 'repeatable-read',
+    timeLimit: '5s',
     verdict: 'violation',
     says: /write skew/,
   },
@@ -190,13 +195,14 @@ export async function runExample(example: ExampleSystem, store: string): Promise
 
 /** `umpire test`, as a user runs it. */
 async function runOnce(
-  { file, workload, command, seed }: ExampleSystem,
+  { file, workload, command, seed, timeLimit }: ExampleSystem,
   store: string,
 ): Promise<ExampleRun> {
   const path = `examples/systems/${file}.ts`;
   const verb = command === undefined ? ['test', path] : [command, '--systems', path];
   const argv = [...verb, '--workload', workload, '--out', store, '--json', '--quiet'];
   if (seed !== undefined) argv.push('--seed', seed);
+  if (timeLimit !== undefined) argv.push(...sized(['--time-limit', timeLimit], []));
   const child = spawn(process.execPath, [...commandLineArguments, ...argv], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
