@@ -54,14 +54,11 @@ describe.skipIf(cannotMount)('three servers', () => {
     expect(verdict, sentence).toBe('pass');
   });
 
-  // Servers that have lost their files never serve again, so these runs mostly wait.
-  test.concurrent.each([
-    ['O_DSYNC', 'file-overlay.ts', ' | constants.O_DSYNC'],
-    ['fdatasync', 'file-overlay.ts', 'await this.#handle.datasync();'],
-    ['fsync', 'files.ts', 'await handle.sync();'],
-  ])('fail without %s', async (name, file, find) => {
-    const patch = { file: `src/server/runtime/disk/${file}`, find, replacement: '' };
-    const { verdict, sentence } = await run(name, ['power-loss-all'], [patch]);
+  // removed-flushes.test.ts removes the other system calls.
+  test('fail without fsync', async () => {
+    const file = 'src/server/runtime/disk/files.ts';
+    const patch = { file, find: 'await handle.sync();', replacement: '' };
+    const { verdict, sentence } = await run('fsync', ['power-loss-all'], [patch]);
     expect(verdict, sentence).toBe('violation');
   });
 });

@@ -62,7 +62,8 @@ describe.skipIf(cannotMount)('a real power loss', () => {
   // A removal that no scene notices plays them all, which takes longest.
   const quick = removals().filter(([name]) => !(name in unnoticed));
 
-  test.each(sized(quick.slice(-2), removals()))('without %s', async (name, patch) => {
+  // The last four are the system calls: O_DSYNC, fdatasync and two calls of fsync.
+  test.each(sized(quick.slice(-4), removals()))('without %s', async (name, patch) => {
     const program = await bundleServer({
       patches: [patch],
       outputFile: join(folder, 'patched.mjs'),
