@@ -14,10 +14,10 @@ import { example, newFolder, runStack } from '../support/stacks/run.ts';
 const CHARGES = example('payments/double-charge.ts');
 const SIMULATED = '--world simulation --nodes 1';
 
-test('a double charge repeats exactly, shrinks to one fault, and names its server', async () => {
+test('a double charge repeats exactly, and names its server', async () => {
   const { output, folder, run, verified } = await runStack(
     CHARGES,
-    `${SIMULATED} --nemesis db-lose-reply,db-delay --time-limit 4s`,
+    `${SIMULATED} --nemesis db-lose-reply,db-delay --time-limit 4s --shrink-budget 0`,
   );
   expect(output).toContain('took effect more than once');
   expect(output).toMatch(/^queries .*INSERT.*⇒ COMMIT \(REPLY LOST, connection reset\).*INSERT/ms);
@@ -36,11 +36,6 @@ test('a double charge repeats exactly, shrinks to one fault, and names its serve
     'servers (was postgres (PostgreSQL) 9',
   ])
     expect(replayed.output).toContain(text);
-
-  const { planHash } = run.readResult();
-  await runUmpire(folder, ['shrink', 'store/latest', '--budget', '40s']);
-  expect(run.readResult().shrunkFrom).toBe(planHash);
-  expect(run.readPlan().faults.map(({ kind }) => kind)).toEqual(['db-lose-reply']);
 });
 
 test.each([
@@ -150,7 +145,12 @@ test.each([
     CHARGES,
     ...SIMULATED.split(' '),
   ];
-  const env = { ...process.env, XDG_CACHE_HOME: folder, ...variables };
+  // With a filled cache, no compiler would be needed.
+  const env = {
+    ...process.env,
+    ...variables,
+    ...('CC' in variables && { XDG_CACHE_HOME: folder }),
+  };
   const { status, stdout, stderr } = spawnSync(program, words, {
     cwd: folder,
     env,
@@ -231,7 +231,7 @@ test('in CI the log of PostgreSQL has no rows, and the run is the same', async (
     export const workload = defineWorkload(system, { name: 'ids', draw: () => ({ f: 'generate' }), check() {} });`,
   );
   const stored = async (CI) => {
-    const options = `${SIMULATED} --concurrency 1 --nemesis none --time-limit 3s`;
+    const options = `${SIMULATED} --concurrency 1 --nemesis none --time-limit 3s --shrink-budget 0`;
     const { run } = await runStack(file, options, { CI });
     const hasRow = readFileSync(run.file('recording.json'), 'utf8').includes('private');
     return { hasRow, traceHash: run.readResult().traceHash };

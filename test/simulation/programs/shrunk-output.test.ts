@@ -25,10 +25,13 @@ test('it names the fault that is needed, and not those that only overlapped', as
 
 test('a regression plan gets an unused name, and its failure prints a command that needs no store', async () => {
   const options = `${OPTIONS} --workload repeats-at-start --shrink-budget 0`;
-  const { folder } = await runStack(FILE, options);
+  const { folder, run } = await runStack(FILE, options);
+  const { planHash } = run.readResult();
   mkdirSync(join(folder, 'regression-1'));
   const shrunk = await runUmpire(folder, ['shrink', 'store/latest']);
   expect(shrunk.output).toMatch(/cp -R \S+ regression-2$/m);
+  expect(run.readResult().shrunkFrom).toBe(planHash);
+  expect(run.readPlan().faults.map(({ kind }) => kind)).toEqual(['kill']);
   cpSync(join(folder, 'store/latest/regression'), join(folder, 'regression-2'), {
     recursive: true,
   });
