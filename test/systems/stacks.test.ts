@@ -92,7 +92,7 @@ test.each([
   ['payments/double-charge.ts', 'db'],
   ['jobs/done-twice.ts', 'queue'],
 ])('the fixed %s passes under all faults of its service', async (file, service) => {
-  const { output, verified } = await runStack(
+  const { output, run, verified } = await runStack(
     example(file),
     `--nodes 1 --nemesis ${service} --time-limit 6s --concurrency 2`,
     { FIXED: '1' },
@@ -101,7 +101,10 @@ test.each([
   // A cancel counts only if a statement happens to wait.
   const kinds = verified().flatMap(({ kind }) => (kind.endsWith('cancel') ? [] : kind));
   expect(new Set(kinds).size).toBe(18);
-  expect(output).toContain('blackhole (it needs `callLimitMs` in the workload)');
+  // A note about a stall of the host may push this one out of the output.
+  expect(run.readResult().reasons.join()).toContain(
+    'blackhole (it needs `callLimitMs` in the workload)',
+  );
 });
 
 test.each([
