@@ -10,7 +10,8 @@ import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 import { example, newFolder, runStack } from '../support/stacks/run.ts';
 
-const SMALL = '--world simulation --seed 1 --time-limit 2s --nemesis none --nodes 2';
+const SMALL =
+  '--world simulation --seed 1 --time-limit 2s --nemesis none --nodes 2 --shrink-budget 0';
 
 async function stored(line) {
   const folder = newFolder();
@@ -109,7 +110,7 @@ test('--break-at stops once in one node, a breakpoint follows, and --logs prints
 test('beside PostgreSQL, the command of the report stops in the request that charges twice', async () => {
   const { folder, output, run } = await runStack(
     example('payments/double-charge.ts'),
-    '--world simulation --nodes 1 --nemesis db-lose-reply --time-limit 2s',
+    '--world simulation --nodes 1 --nemesis db-lose-reply --shrink-budget 0',
   );
   const report = readFileSync(run.file('report.html'), 'utf8');
   const words = /replay (?:-- )?([^<"]* --inspect --break-at [^<"]*)/.exec(report)[1].split(' ');

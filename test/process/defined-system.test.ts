@@ -61,10 +61,11 @@ interface Changes {
   readonly read?: (node: KvNode, operation: { readonly key: string }) => unknown;
   readonly write?: typeof write | (() => unknown);
   readonly setup?: () => unknown;
+  readonly progressMs?: number;
 }
 
 function registerOn(system: Partial<typeof kv> = {}, changes: Changes = {}): Workload {
-  const { setup } = changes;
+  const { setup, progressMs } = changes;
   return defineWorkload(defineSystem({ ...kv, ...system }), {
     name: 'register',
     draw: (random: Prng, id: number) =>
@@ -72,6 +73,7 @@ function registerOn(system: Partial<typeof kv> = {}, changes: Changes = {}): Wor
     operations: { read: changes.read ?? read, write: changes.write ?? write },
     check: registerModel(),
     ...(setup === undefined ? {} : { setup }),
+    ...(progressMs === undefined ? {} : { progressMs }),
   });
 }
 
@@ -285,7 +287,7 @@ describe('a mistake is a harness error that names it:', () => {
       impatient,
     ],
     'a promise that is never settled': [
-      registerOn({}, { write: () => new Promise(() => {}) }),
+      registerOn({}, { write: () => new Promise(() => {}), progressMs: 5000 }),
       /none of the \d+ promises of write was settled in time/,
     ],
     'a setup that is never settled': [

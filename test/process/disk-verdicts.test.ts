@@ -29,6 +29,8 @@ async function run(flaws, script, world, ...more): Promise<RunResult> {
     '1',
     '--time-limit',
     `${1 + 2 * Math.max(1, script.length)}s`,
+    '--shrink-budget',
+    '0',
     ...more,
   ];
   await runDecided(folder, argv, { FLAWS: flaws, SCRIPT: JSON.stringify(script) });

@@ -27,6 +27,7 @@ test('a drawn expiry gives the naive election two leaders', async () => {
     concurrency: 1,
     timeLimit: '2s',
     seed: '1',
+    shrinkBudget: '0',
     out,
   }).catch((error) => error);
   expect(outcome.message).toMatch(/^VIOLATION .*both claimed to lead .* during zk-expire/);

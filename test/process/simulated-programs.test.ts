@@ -13,7 +13,8 @@ test('a crash is a violation with its stack, and its replay says that a file has
     server,
     "if (host.endsWith('3')) setTimeout(() => { throw new Error('planted'); }, 900);\n",
   );
-  const options = '--world simulation --nemesis none --time-limit 2s --concurrency 1 --seed 1';
+  const options =
+    '--world simulation --nemesis none --time-limit 2s --concurrency 1 --seed 1 --shrink-budget 0';
   const run = await runUmpire(folder, ['test', ...options.split(' ')]);
   expect(run.output).toMatch(/Crash: node 3 crashed.*planted.*kv-server.mjs:\d+/s);
   expect(run.exitCode).toBe(1);

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { runStack } from '../support/stacks/run.ts';
 
 const FILE = join(import.meta.dirname, '../support/stacks/saved-test.mjs');
-const ONE = '--nodes 1 --concurrency 1';
+const ONE = '--nodes 1 --concurrency 1 --shrink-budget 0';
 
 test.each(['simulation', 'process'])(
   'it empties a file that is saved in place, in the world %s',

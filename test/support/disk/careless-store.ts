@@ -21,6 +21,7 @@ export const workload = defineWorkload(system, {
     read: async (url) => (await fetch(url)).json(),
   },
   final: [{ f: 'read' }],
+  catchUpMs: 0,
   check: checkSetFull,
   script: JSON.parse(process.env.SCRIPT ?? '[]'),
 });

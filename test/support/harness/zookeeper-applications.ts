@@ -20,7 +20,7 @@ export async function simulateApplication(name: string, options: string): Promis
     return await runUmpire(folder, [
       'test',
       fileOf(name),
-      ...`--world simulation --seed 1 ${options}`.split(' '),
+      ...`--world simulation --seed 1 --shrink-budget 0 ${options}`.split(' '),
     ]);
   } finally {
     rmSync(folder, { recursive: true });

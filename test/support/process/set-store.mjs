@@ -24,6 +24,7 @@ export const workload = defineWorkload(system, {
   draw: (_, id, { node }) => ({ f: 'add', value: [id, node] }),
   operations: { add: (_, { value }) => void elements.push(value), read: () => elements },
   final: [{ f: 'read' }],
+  catchUpMs: 0,
   check: checkSetFull,
 });
 
