@@ -1,13 +1,8 @@
 /** The storage search notices the removal of each safeguard below, and finds the zoo's model-planted bugs of the storage. */
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
-import { compileFunction } from 'node:vm';
-import { transform } from 'sucrase';
 import { describe, expect, test } from 'vitest';
-import { applyPatches } from '../../src/build/bundle.ts';
 import { sampleCases } from '../../src/harness/interfaces/search.ts';
 import { patchesOf, readZoo } from '../../src/systems/zookeeper/zoo.ts';
+import { importWith } from '../support/planted/patched-modules.ts';
 
 const STORAGE = 'src/server/core/storage/';
 
@@ -243,32 +238,8 @@ const seeds = {
   'check for a short record': '426',
 };
 
-const compiled = new Map();
-const shared = new Map();
-
-function compile(file, patches) {
-  const source = applyPatches(readFileSync(file, 'utf8'), patches);
-  const options = { transforms: ['typescript', 'imports'], disableESTransforms: true };
-  return compileFunction(transform(source, options).code, ['exports', 'require']);
-}
-
-/** A bundle for each patch would take too long. Only the files of the storage and of its search are evaluated again. */
-function searchesWith(patches) {
-  const fresh = new Map();
-  const load = (file) => {
-    const own = patches.filter((patch) => patch.file === file);
-    const modules = /storage|wire\/snapshot/.test(file) ? fresh : shared;
-    if (modules.has(file)) return modules.get(file);
-    if (!compiled.has(file)) compiled.set(file, compile(file, []));
-    const evaluate = own.length > 0 && modules === fresh ? compile(file, own) : compiled.get(file);
-    modules.set(file, {});
-    evaluate(modules.get(file), (name) =>
-      name.startsWith('.') ? load(join(dirname(file), name)) : createRequire(import.meta.url)(name),
-    );
-    return modules.get(file);
-  };
-  return load('src/systems/zookeeper/storage-search/searches.ts').storageSearches;
-}
+const searchesWith = (patches) =>
+  importWith(patches, 'src/systems/zookeeper/storage-search/searches.ts').storageSearches;
 
 /** The searches take turns. */
 function firstFailure(searches, rounds, seed = '5eed') {

@@ -1,8 +1,8 @@
 /** `umpire init`: a test file for the project in a folder, or an example with a small module. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
-import { transform } from 'sucrase';
 import { messageOf } from '../../../base/thrown.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
 import { shellWord } from '../../../harness/support/shell-word.ts';
@@ -91,13 +91,19 @@ function isCommonJs(folder: string): boolean {
   }
 }
 
+/** Node.js puts spaces in the place of each type. They go too, except for one before `}` or `{`. */
 function withoutTypes(source: string): string {
-  const { code } = transform(source, { transforms: ['typescript'], disableESTransforms: true });
-  // An imported type leaves its comma or its line behind, and a cast its space.
-  return code
-    .replace(/, *\} from/g, ' } from')
-    .replace(/\n{3,}/g, '\n\n')
-    .replaceAll(' ,', ',');
+  const { emitWarning } = process;
+  // The warning that this function is experimental does not concern the user.
+  process.emitWarning = () => {};
+  try {
+    return stripTypeScriptTypes(source)
+      .replace(/^ +\n/gm, '')
+      .replace(/,? {2,}(?=\} from)|(?<=\S) {2,}(?=\{)/g, ' ')
+      .replace(/(?<=\S) {2,}/g, '');
+  } finally {
+    process.emitWarning = emitWarning;
+  }
 }
 
 function write(path: string, text: string): void {
