@@ -32,7 +32,8 @@ import {
   steadyScenario,
 } from '../../systems/zookeeper/scenarios/production.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
-import { type Ensemble, ensemblesFor, tolerancePlan } from '../tolerance/ensembles.ts';
+import { toleranceScenario } from '../../systems/zookeeper/scenarios/tolerance.ts';
+import { type Ensemble, ensemblesFor } from '../tolerance/ensembles.ts';
 import { generatedSlice, searchSlice } from './searched.ts';
 
 const MODEL_FAULTS = ['partition-datacenters', 'kill', 'pause'];
@@ -201,13 +202,13 @@ export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan 
     return generatedSlice(request, draw).planAt(index);
   const behaviour = behavioursOf(request, draw).find(({ id }) => seedOf(draw, id) === seed);
   if (behaviour !== undefined) return planOf(behaviour.draw(), draw, request);
-  const plans = [
-    ...[false, true]
-      .flatMap((isShort) => jobEnsembles({ ...request, isShort }, draw.world))
-      .map((ensemble) => tolerancePlan(ensemble, draw)),
-    ...aimedRuns(request, draw).map(({ plan }) => plan),
-  ];
   const grid = draw.world === 'simulation' && !request.isFromModel ? gridCells(request, draw) : [];
   const cell = grid.find((_, index) => seedOf(draw, idOf('grid', index)) === seed);
-  return cell?.draw() ?? plans.find((plan) => plan.seed === seed);
+  if (cell !== undefined) return cell.draw();
+  const tolerance = [false, true]
+    .flatMap((isShort) => jobEnsembles({ ...request, isShort }, draw.world))
+    .map(({ patterns, index }) => toleranceScenario(patterns, index, draw))
+    .find(({ id }) => seedOf(draw, id) === seed);
+  if (tolerance !== undefined) return planOf(tolerance, draw);
+  return aimedRuns(request, draw).find(({ plan }) => plan.seed === seed)?.plan;
 }
