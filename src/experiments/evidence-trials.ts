@@ -127,20 +127,33 @@ export const IGNORES_DIGESTS: SourcePatch = {
   replacement: 'return false;',
 };
 
+interface Simulator {
+  readonly simulateClaim: typeof simulateClaim;
+}
+
+/** Imports `entryPoint` with the patches. `name` tells them from those of other faults. */
+type ImportPatched = (
+  patches: readonly SourcePatch[],
+  entryPoint: string,
+  name: string,
+) => Simulator | Promise<Simulator>;
+
+const importBundle: ImportPatched = async (patches, entryPoint, name) => {
+  const program = { name: 'experiments', entryPoint, bugs: [name], patches: () => patches };
+  return (await import(pathToFileURL(await bundleOnce(program)).href)) as Simulator;
+};
+
 /** Runs the same script on a copy of the sources that contains the fault. */
 export async function isWorseWith(
   claim: string,
   fault: Fault,
   healthy: RecordedVerdict,
   seeds: readonly string[],
+  importPatched = importBundle,
 ): Promise<boolean> {
-  const patches = () => [...patchesOfFault(fault), IGNORES_DIGESTS];
+  const patches = [...patchesOfFault(fault), IGNORES_DIGESTS];
   const name = typeof fault === 'string' ? fault : fault.title.replaceAll(/[^a-z]+/gi, '-');
-  const entryPoint = 'src/experiments/index.ts';
-  const file = await bundleOnce({ name: 'experiments', entryPoint, bugs: [name], patches });
-  const broken = (await import(pathToFileURL(file).href)) as {
-    readonly simulateClaim: typeof simulateClaim;
-  };
+  const broken = await importPatched(patches, 'src/experiments/index.ts', name);
   return seeds.some((seed) => {
     const ending = broken.simulateClaim(claim, seed);
     const verdict = ending.seen?.verdict();

@@ -3,17 +3,12 @@
  * message by message; wrong records and wrong servers are not.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { follow } from '../../spec/conform/follow.ts';
 import type { Observation } from '../../spec/conform/observation.ts';
 import { describeWireRejection } from '../../spec/conform/rejection.ts';
 import { followWires } from '../../spec/conform/wire.ts';
 import { prngStream } from '../../src/base/prng.ts';
-import { bundleServer } from '../../src/build/bundle.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { usualFaults } from '../../src/harness/generate/phase-table.ts';
@@ -32,12 +27,10 @@ import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
 import type { TapRecording } from '../../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
+import { importWith } from '../support/planted/patched-modules.ts';
 import { sized } from '../support/setup/size.ts';
 import { type Mutation, mutations } from './conform-mutations.ts';
 import { mutatedWires } from './wire-mutations.ts';
-
-const folder = mkdtempSync(join(tmpdir(), 'umpire-conform-wire-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 interface Run {
   readonly seed: string;
@@ -245,17 +238,8 @@ describe('wrong servers are rejected', () => {
     { id: 'ack-before-flush', nemesis: ['power-loss'], nodes: 3, tries: 10 },
   ];
 
-  test.each(wrong)('$id', async ({ id, nemesis, nodes, tries }) => {
-    const outputFile = join(folder, `${id}.mjs`);
-    const patches = patchesOf(zooEntries([id]));
-    await bundleServer({
-      entryPoint: 'src/systems/zookeeper/nodes/umpire.ts',
-      patches,
-      outputFile,
-    });
-    const module = (await import(pathToFileURL(outputFile).href)) as {
-      readonly makeUmpireServer: MakeServer;
-    };
+  test.each(wrong)('$id', ({ id, nemesis, nodes, tries }) => {
+    const module = importWith(patchesOf(zooEntries([id])), 'src/systems/zookeeper/nodes/umpire.ts');
     let found: CheckResult | undefined;
     for (let seed = 1; seed <= tries && found === undefined; seed++) {
       const result = check(record({ seed: `${seed}`, nemesis, nodes }, module.makeUmpireServer));

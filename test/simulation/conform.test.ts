@@ -13,10 +13,10 @@ import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts';
 import { withFaultsOf } from '../../src/jobs/runs/known-bug.ts';
-import { testbed } from '../../src/main-job/testbeds/built-in.ts';
-import { aimedEntries } from '../../src/systems/zookeeper/zoo.ts';
+import { aimedEntries, patchesOf } from '../../src/systems/zookeeper/zoo.ts';
 import type { ProtocolAct, ProtocolEvent } from '../../src/wire/protocol-event.ts';
 import { workloads } from '../../workloads/index.ts';
+import { simulatorWith } from '../support/planted/patched-engine.ts';
 import { mutated, mutations } from './conform-mutations.ts';
 
 const COMMIT_LOG_COUNT = 50;
@@ -160,8 +160,8 @@ describe('wrong servers are rejected', () => {
     expect(canaries.map(({ id }) => id).sort()).toEqual(['ack-before-flush', 'half-is-enough']);
   });
 
-  test.each(canaries)('$id', async (entry) => {
-    const { simulate } = await testbed.importEngine([entry.id]);
+  test.each(canaries)('$id', (entry) => {
+    const simulate = simulatorWith(patchesOf([entry]));
     const { id, run: asked } = entry;
     const workload = workloads.get(asked.workload) as Workload;
     let found: CheckResult | undefined;
@@ -169,7 +169,7 @@ describe('wrong servers are rejected', () => {
       const seed = (BigInt(`0x${asked.seed}`) + BigInt(attempt)).toString(16);
       const options = { ...asked, seed, workload, world: 'simulation', zoo: [id] } as const;
       const plan = withFaultsOf(entry, generatePlan(options), 'simulation');
-      const { result } = simulate({ plan, keep: 'never' });
+      const { result } = simulate(plan, true);
       found = result.checks.find(
         ({ checker, verdict }) => checker === 'conformance' && verdict === 'violation',
       );

@@ -10,6 +10,7 @@ import { isWorseWith } from '../../src/experiments/evidence-trials.ts';
 import { experiments, measurements, simulateClaim } from '../../src/experiments/index.ts';
 import { Observations } from '../../src/experiments/observations.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
+import { importWith } from '../support/planted/patched-modules.ts';
 import { sized } from '../support/setup/size.ts';
 
 const SEEDS = Array.from({ length: 10 }, (_, index) => `long-${index}`);
@@ -46,11 +47,11 @@ test('each speaks to another claim of the ledger, of the kind that the claim ask
 const withPrograms = experiments.filter(({ startsPrograms }) => startsPrograms === true);
 const simulated = experiments.filter((one) => !withPrograms.includes(one));
 
-test('experiments with programs of their own come to what is expected', async () => {
+test('experiments with programs of their own, and the large requests of D2, come to what is expected', async () => {
   const claimed = withPrograms.map(({ claim }) => claim);
   expect(claimed).toEqual(['R9', 'O3', 'O1', 'O2']);
   const folder = mkdtempSync(join(tmpdir(), 'umpire-evidence-'));
-  const argv = ['evidence', ...claimed, '--world', 'process', '--out', folder];
+  const argv = ['evidence', ...claimed, 'D2', '--world', 'process', '--out', folder];
   const { exitCode, output } = await runUmpire(process.cwd(), argv);
   rmSync(folder, { recursive: true, force: true });
   expect(exitCode, output).toBe(0);
@@ -58,14 +59,6 @@ test('experiments with programs of their own come to what is expected', async ()
     const lines = output.split('\n').filter((line) => line.startsWith(`${claim} `));
     expect(output, lines.join('; ')).toMatch(new RegExp(`${claim} +holds +\\d+ obs`));
   }
-});
-
-test('D2 sends its large requests to real servers too', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'umpire-evidence-'));
-  const argv = ['evidence', 'D2', '--world', 'process', '--out', folder];
-  const { exitCode, output } = await runUmpire(process.cwd(), argv);
-  rmSync(folder, { recursive: true, force: true });
-  expect(exitCode, output).toBe(0);
   expect(output).toMatch(/D2 +qualified +\d+ obs/);
 });
 
@@ -81,12 +74,15 @@ describe('as expected of the claim, or better where a model knows worse', () => 
 });
 
 describe('worse with the fault', () => {
+  const withoutBundle = (patches, entryPoint) => importWith(patches, entryPoint);
   const faulty = experiments.filter(({ without }) => without !== undefined);
   test.each(faulty.map(({ claim }) => claim))('%s', async (claim) => {
     const without = experiments.find((one) => one.claim === claim)?.without;
     const healthy = verdictOf(claim);
     if (without === undefined || healthy === undefined) throw new Error('nothing to compare');
-    expect(await isWorseWith(claim, without, healthy, SEEDS)).toBe(true);
+    // The command makes a bundle for each fault. One is enough to test that.
+    const load = claim === faulty[0]?.claim ? undefined : withoutBundle;
+    expect(await isWorseWith(claim, without, healthy, SEEDS, load)).toBe(true);
   });
 
   test('but not with a harmless change', async () => {
@@ -94,8 +90,7 @@ describe('worse with the fault', () => {
     if (one === undefined || typeof one.without !== 'object')
       throw new Error('no fault is its own');
     const harmless = { ...one.without, title: 'no fault', replace: one.without.find };
-    expect(await isWorseWith(one.claim, harmless, verdictOf(one.claim) ?? 'holds', SEEDS)).toBe(
-      false,
-    );
+    const [healthy, seeds] = [verdictOf(one.claim) ?? 'holds', SEEDS.slice(0, sized(1, 10))];
+    expect(await isWorseWith(one.claim, harmless, healthy, seeds, withoutBundle)).toBe(false);
   });
 });

@@ -1,12 +1,11 @@
 /** The first sentence about a bug names the broken property, the server at fault and its mistake, and not what followed from it. */
-import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
-import type { CommandEngine } from '../../src/main-job/testbeds/engine.ts';
-import { programFile } from '../../src/systems/zookeeper/hosts/real-worlds.ts';
+import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
 import { toldOf } from '../support/harness/told.ts';
+import { simulatorWith } from '../support/planted/patched-engine.ts';
 
 const plan = generatePlan({
   seed: '1',
@@ -36,10 +35,8 @@ test.each([
     'read-overtakes-own-write',
     /^Order broken: server \d answered client \d wrongly at .*(a reply with xid \d+, which was not due|xid \d+ got its response before)/,
   ],
-])('%s', async (bug, sentence) => {
-  const file = await programFile('engine', 'src/main-job/testbeds/engine.ts', [bug]);
-  const { engine } = (await import(pathToFileURL(file).href)) as { engine: CommandEngine };
-  const { result } = engine.simulate({ plan, keep: 'never' });
+])('%s', (bug, sentence) => {
+  const { result } = simulatorWith(patchesOf(zooEntries([bug])))(plan, true);
   expect(toldOf(result)).toMatch(sentence);
   expect(result.sentence.split(' (with the planted')[0].split(' ').length).toBeLessThanOrEqual(25);
 });

@@ -41,8 +41,8 @@ test('a stored behaviour gives the same trace, and another behaviour another one
   expect(third).not.toBe(first);
 });
 
-test('a difference shrinks to a few steps, and the report marks the last', async () => {
-  const wrong = await lockstepWith(serverBugs.ackBeforeFlush);
+test('a difference shrinks to a few steps, and the report marks the last', () => {
+  const wrong = lockstepWith(serverBugs.ackBeforeFlush);
   const long = jobBehaviours('simulation', 20).find(
     (one) => runOnCores(one, wrong).result.verdict === 'violation',
   );

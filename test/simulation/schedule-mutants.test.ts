@@ -28,8 +28,8 @@ test('all mutants of ZAB but one are mistakes that the sources can have in one p
 
 test.each(Object.keys(serverBugs))(
   'a server with the mistake %s does what the mutant does',
-  async (name) => {
-    const wrong = await lockstepWith(serverBugs[name]);
+  (name) => {
+    const wrong = lockstepWith(serverBugs[name]);
     const plan = planOfSchedule(zabMutantSchedule(name));
     expect(runOnCores(plan).result.verdict).toBe('pass');
     expect(runOnCores(plan, wrong).result.sentence).toMatch(/^Differs from the model/);
@@ -62,9 +62,9 @@ test.each([
   ['propose anything', serverBugs.aheadLearnerKept],
   ['propose the oldest vote', serverBugs.aheadLearnerKept],
   ['two values in one ballot', serverBugs.knownEpochCounts],
-])('a leader like the Paxos mutant “%s” takes its wrong step', async (name, patches) => {
+])('a leader like the Paxos mutant “%s” takes its wrong step', (name, patches) => {
   const plan = planOfSchedule(paxosMutantSchedule(name));
-  expect(runOnCores(plan, await lockstepWith(patches)).result.sentence).toMatch(
+  expect(runOnCores(plan, lockstepWith(patches)).result.sentence).toMatch(
     new RegExp(`^Differs from the model: at step ${plan.behaviour.steps.length}, .* currentEpoch`),
   );
 });

@@ -1,11 +1,7 @@
 /** The wire tap on simulated wires: silent about right servers, and naming the peer where one is wrong. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
-import { bundleServer, type SourcePatch } from '../../src/build/bundle.ts';
+import { describe, expect, test } from 'vitest';
+import type { SourcePatch } from '../../src/build/bundle.ts';
 import type { Anomaly } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { MakeServer } from '../../src/harness/interfaces/nodes.ts';
@@ -18,21 +14,23 @@ import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { register } from '../../workloads/register/workload.ts';
-
-const folder = mkdtempSync(join(tmpdir(), 'umpire-tap-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+import { importWith } from '../support/planted/patched-modules.ts';
 
 interface Run {
   readonly seed: string;
   readonly nemesis: readonly string[];
   readonly nodes: number;
+  readonly timeLimitMs?: number;
 }
 
 /** What the checks of the wires say, without any help of the servers. */
-function check({ seed, nemesis, nodes }: Run, makeServer: MakeServer = makeUmpireServer) {
+function check(
+  { seed, nemesis, nodes, timeLimitMs = 5000 }: Run,
+  makeServer: MakeServer = makeUmpireServer,
+) {
   const plan = generatePlan({
     ...{ seed, nemesis, nodes, workload: register },
-    ...{ concurrency: 5, timeLimitMs: 5000, world: 'simulation' },
+    ...{ concurrency: 5, timeLimitMs, world: 'simulation' },
   });
   const world = new SimulationWorld({ plan, system: zookeeper, makeServer, isTapped: true });
   let recording: Recording | undefined;
@@ -46,17 +44,9 @@ function check({ seed, nemesis, nodes }: Run, makeServer: MakeServer = makeUmpir
   return ofWires.flatMap((checker) => checker.check(evidence));
 }
 
-let bundles = 0;
 /** A server with its sources changed. */
-async function mutant(...patches: SourcePatch[]): Promise<MakeServer> {
-  const outputFile = join(folder, `${bundles++}.mjs`);
-  const entryPoint = 'src/systems/zookeeper/nodes/umpire.ts';
-  await bundleServer({ entryPoint, patches, outputFile });
-  const module = (await import(pathToFileURL(outputFile).href)) as {
-    readonly makeUmpireServer: MakeServer;
-  };
-  return module.makeUmpireServer;
-}
+const mutant = (...patches: SourcePatch[]): MakeServer =>
+  importWith(patches, 'src/systems/zookeeper/nodes/umpire.ts').makeUmpireServer;
 
 /** The first anomaly over some seeds that has this reason. */
 function firstOf(reason: RegExp, runs: readonly Run[], make: MakeServer): Anomaly {
@@ -68,8 +58,18 @@ function firstOf(reason: RegExp, runs: readonly Run[], make: MakeServer): Anomal
   throw new Error(`no ${reason} in ${runs.length} runs`);
 }
 
-const seeds = (count: number, nemesis: readonly string[], nodes: number): Run[] =>
-  Array.from({ length: count }, (_, index) => ({ seed: `${index + 1}`, nemesis, nodes }));
+const seeds = (
+  count: number,
+  nemesis: readonly string[],
+  nodes: number,
+  timeLimitMs = 5000,
+): Run[] =>
+  Array.from({ length: count }, (_, index) => ({
+    seed: `${index + 1}`,
+    nemesis,
+    nodes,
+    timeLimitMs,
+  }));
 
 describe('the wire tap in simulation', () => {
   test('right servers under partitions, kills and power losses break no rule on the wire', () => {
@@ -106,27 +106,27 @@ describe('the wire tap in simulation', () => {
     expect(hash(true)).toBe(hash(false));
   });
 
-  test('half is enough: a leader without a quorum is named', async () => {
-    const make = await mutant(...patchesOf(zooEntries(['half-is-enough'])));
+  test('half is enough: a leader without a quorum is named', () => {
+    const make = mutant(...patchesOf(zooEntries(['half-is-enough'])));
     const found = firstOf(/“a quorum has .*” is false/, seeds(10, ['partition-halves'], 4), make);
     expect(found.nodes).toHaveLength(1);
   });
 
-  test('a leader that commits with the first acknowledgement is named', async () => {
-    const make = await mutant({
+  test('a leader that commits with the first acknowledgement is named', () => {
+    const make = mutant({
       file: 'src/server/core/zab/leader.ts',
       find: 'if (this.#isEnded || !this.#hasQuorum(proposal)) return;',
       replacement: 'if (this.#isEnded || proposal.acks.size === 0) return;',
     });
     const reason = /ProposalCommitted.*“a quorum has acknowledged it” is false/;
-    const found = firstOf(reason, seeds(3, [], 5), make);
+    const found = firstOf(reason, seeds(3, [], 5, 300), make);
     expect(found.message).toMatch(
       /^at \S+ s server \d sent COMMIT of 0x\w+ to server \d, before a quorum/,
     );
   });
 
-  test('a leader that activates learners before a quorum of them is named', async () => {
-    const make = await mutant({
+  test('a leader that activates learners before a quorum of them is named', () => {
+    const make = mutant({
       file: 'src/server/core/zab/leader.ts',
       find: 'if (!this.#membership.containsQuorum(this.#newLeaderAcks)) return;',
       replacement: 'if (this.#newLeaderAcks.size < 2) return;',
@@ -136,15 +136,15 @@ describe('the wire tap in simulation', () => {
     expect(found.nodes).toHaveLength(1);
   });
 
-  test('a server that acknowledges what it has not flushed is named when it has lost it', async () => {
-    const make = await mutant(...patchesOf(zooEntries(['ack-before-flush'])));
+  test('a server that acknowledges what it has not flushed is named when it has lost it', () => {
+    const make = mutant(...patchesOf(zooEntries(['ack-before-flush'])));
     const reason = /server \d is next seen to have no more than \S+, but had \S+ on its disk/;
     const found = firstOf(reason, seeds(10, ['power-loss'], 3), make);
     expect(found.nodes).toHaveLength(1);
   });
 
-  test('a follower that answers its clients when it has a proposal is named', async () => {
-    const make = await mutant(
+  test('a follower that answers its clients when it has a proposal is named', () => {
+    const make = mutant(
       {
         file: 'src/server/core/zab/follower.ts',
         find: 'this.#proposed(packet, (decided) => this.#log(decided));',
@@ -161,7 +161,7 @@ describe('the wire tap in simulation', () => {
           'const entry = this.#pending.commit(zxid);\n    if (entry === undefined) return;',
       },
     );
-    const found = firstOf(/^acknowledged-without-quorum$/, seeds(3, [], 3), make);
+    const found = firstOf(/^acknowledged-without-quorum$/, seeds(3, [], 3, 300), make);
     expect(found.message).toMatch(/^server \d acknowledged a \w+ of .+ as 0x\w+/);
   });
 });

@@ -2,11 +2,11 @@
  * The mutants of the model as mistakes in the server's sources. A mistake lives in a copy of the text only;
  * `find` stands there exactly once.
  */
-import { pathToFileURL } from 'node:url';
-import { bundleServer, type SourcePatch } from '../../../src/build/bundle.ts';
+import type { SourcePatch } from '../../../src/build/bundle.ts';
 import type * as ServerModule from '../../../src/server/core/server.ts';
 import { CoreWorld } from '../../../src/systems/zookeeper/lockstep/core-world.ts';
 import { lockstep } from '../../../src/systems/zookeeper/lockstep/workload.ts';
+import { importWith } from '../planted/patched-modules.ts';
 
 const LEADER = 'src/server/core/zab/leader.ts';
 const FOLLOWER = 'src/server/core/zab/follower.ts';
@@ -146,10 +146,8 @@ export const serverBugs: Readonly<Record<string, readonly SourcePatch[]>> = {
 };
 
 /** The workload of behaviours, on cores with these mistakes. */
-export async function lockstepWith(patches: readonly SourcePatch[]) {
-  const entryPoint = 'src/server/core/server.ts';
-  const bundle = await bundleServer({ entryPoint, patches });
-  const { Server } = (await import(pathToFileURL(bundle).href)) as typeof ServerModule;
+export function lockstepWith(patches: readonly SourcePatch[]) {
+  const { Server } = importWith<typeof ServerModule>(patches, 'src/server/core/server.ts');
   const simulate = (plan) => new CoreWorld(plan, (config) => new Server(config));
   return {
     ...lockstep,
