@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { scratchFolder, umpire } from '../support/cli/releases.ts';
 
-const BUG = 'half-is-enough';
-const JOB = `run --zoo ${BUG} --workload register --nodes 4 --nemesis partition-halves --time-limit 3s --concurrency 3 --seed 1`;
+/** Every run shows this bug, also a short one with one server. */
+const BUG = 'lock-ignores-predecessor';
+const JOB = `run --zoo ${BUG} --workload lock --nodes 1 --nemesis kill --time-limit 1s --concurrency 3 --seed 1`;
 
 async function run(line) {
   const out = scratchFolder();
@@ -20,7 +21,7 @@ async function run(line) {
 const runPrinted = (command) => run(command.replace(/^npm run (\w+) --/, '$1'));
 
 test('each failure is printed with its command, and the first of a group is stored and shrunk', async () => {
-  const { exitCode, text, read } = await run(`${JOB} --runs 8 --shrink-budget 5m`);
+  const { exitCode, text, read } = await run(`${JOB} --runs 3 --shrink-budget 5m`);
   const { failures, runs } = read();
   const failed = runs.filter(({ verdict }) => verdict === 'violation');
   expect([exitCode, failed.length > failures.length]).toEqual([1, true]);
@@ -60,10 +61,12 @@ test('a single run is shrunk on request', async () => {
 });
 
 test.each([
-  ['--sizes 4', 'quorum-model'],
+  ['--sizes 2', 'quorum-model'],
   ['--sizes 2 --plans', 'who-served'],
 ])('a pattern of tolerance %s fails in its replay too', async (options, checker) => {
-  const job = await run(`tolerance ${options} --zoo ${BUG} --seed 1 --fail-fast --shrink-budget 0`);
+  const job = await run(
+    `tolerance ${options} --zoo half-is-enough --seed 1 --fail-fast --shrink-budget 0`,
+  );
   const again = await runPrinted(job.read().failures[0].command);
   expect([job.exitCode, again.exitCode]).toEqual([1, 1]);
   expect(again.read().sentence).toBe(job.read().failures[0].sentence);

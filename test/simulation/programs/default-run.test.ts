@@ -1,10 +1,16 @@
 import { expect, test } from 'vitest';
 import { parseRunOptions } from '../../../src/cli/shared/run-options.ts';
+import { generatePlan } from '../../../src/harness/generate/generator.ts';
 import { faultKindsOf } from '../../../src/harness/nemesis/faults.ts';
 import { signatureOf } from '../../../src/harness/shrink/shrink.ts';
 import { shrinkSlowly } from '../../support/harness/shrink-slowly.ts';
 import { toldOf } from '../../support/harness/told.ts';
-import { planSimulator, simulatorOf, workloadIn } from '../../support/programs/test-files.ts';
+import {
+  planSimulator,
+  simulatorOf,
+  withoutIdleTime,
+  workloadIn,
+} from '../../support/programs/test-files.ts';
 import { ECHOES, LISTS } from '../../support/stacks/run.ts';
 
 const OF_CLIENTS = /^client|slow-disk|blackhole/;
@@ -16,6 +22,7 @@ async function runOf(name, options = {}, file = ECHOES) {
     file,
     usual.filter((kind) => !OF_CLIENTS.test(kind)),
     name,
+    withoutIdleTime,
   );
   const sizes = { nodes: 2, concurrency: 2, timeLimitMs: 90_000 };
   return await run('1', { ...sizes, hasPhases: true, file, ...options });
@@ -150,19 +157,19 @@ test('a partition counts only if its links have carried something', async () => 
   expect(faults[0].whyUnmet).toBeUndefined();
 });
 
-test.each(['close', 'truncate', 'fragment', 'half-open'])(
-  '%s reaches clients and peers',
-  async (kind) => {
-    for (const side of ['clients', 'peers']) {
-      const { plan } = await runOf('peers', { timeLimitMs: 1 }, LISTS);
-      const faults = [{ ...plan.faults[0], kind, params: { with: side } }];
-      const { result } = await (await planSimulator(LISTS, 'peers'))({ ...plan, faults });
-      expect(result.faults).toMatchObject([
-        { verified: expect.any(Number), healVerified: expect.any(Number) },
-      ]);
-    }
-  },
-);
+test.each(['clients', 'peers'])('each fault of connections reaches the %s', async (side) => {
+  const workload = await workloadIn(LISTS, 'peers');
+  const sizes = { nodes: 2, concurrency: 1, timeLimitMs: 1 };
+  const plan = generatePlan({ ...sizes, seed: '1', workload, nemesis: [], world: 'simulation' });
+  const simulate = await planSimulator(LISTS, 'peers');
+  for (const kind of ['close', 'truncate', 'fragment', 'half-open']) {
+    const faults = [{ ...plan.faults[0], kind, params: { with: side } }];
+    expect(
+      (await simulate({ ...withoutIdleTime(plan), faults })).result.faults,
+      kind,
+    ).toMatchObject([{ verified: expect.any(Number), healVerified: expect.any(Number) }]);
+  }
+});
 
 test('a failure of a phase replays exactly, and shrinks to the fault that causes it', async () => {
   const options = {

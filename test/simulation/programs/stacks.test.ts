@@ -5,11 +5,11 @@ import { generatePlan } from '../../../src/harness/generate/generator.ts';
 import { SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
 import { runSimulated } from '../../../src/harness/run/one-run.ts';
 import { counter } from '../../../workloads/counter/workload.ts';
-import { simulatorOf } from '../../support/programs/test-files.ts';
+import { simulatorOf, withoutIdleTime } from '../../support/programs/test-files.ts';
 import { LISTS } from '../../support/stacks/run.ts';
 
 async function resultOf(workload: string, nodes: number, nemesis: string[] = [], file = LISTS) {
-  const run = await simulatorOf(file, nemesis, workload);
+  const run = await simulatorOf(file, nemesis, workload, withoutIdleTime);
   return (await run('1', { nodes, concurrency: 2, timeLimitMs: 3000 })).result;
 }
 

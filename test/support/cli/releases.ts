@@ -16,12 +16,18 @@ export function scratchFolder(): string {
   return folder;
 }
 
-/** Unpacks one file or folder of a release into a new folder, and returns its path. */
-export function unpack(release: string, part: string): string {
+const releases = new Map<string, Files>();
+
+function readRelease(release: string): Files {
   const packed = readFileSync(
     new URL(`../../fixtures/releases/${release}.json.br`, import.meta.url),
   );
-  const files = JSON.parse(brotliDecompressSync(packed).toString()) as Files;
+  return JSON.parse(brotliDecompressSync(packed).toString()) as Files;
+}
+
+/** Unpacks one file or folder of a release into a new folder, and returns its path. */
+export function unpack(release: string, part: string): string {
+  const files = releases.getOrInsertComputed(release, readRelease);
   const root = scratchFolder();
   for (const [path, content] of Object.entries(files)) {
     if (!`${path}/`.startsWith(`${part}/`)) continue;

@@ -42,17 +42,24 @@ export async function simulatorOf(
   file: string,
   nemesis: readonly string[],
   name?: string,
+  change = (plan: Plan): Plan => plan,
 ): Promise<Simulator> {
   const workload = await workloadIn(file, name);
   const engine = programEngine(file, [workload], aliases);
   const usual = { workload, nemesis, nodes: 3, concurrency: 5, timeLimitMs: 10_000 };
   return (seed, options) => {
-    const plan = engine.generatePlan({ ...usual, ...options, seed, world: 'simulation' });
+    const plan = change(engine.generatePlan({ ...usual, ...options, seed, world: 'simulation' }));
     return inNewTurn(() => engine.simulate({ plan, keep: 'never' })).then((run) => ({
       ...run,
       plan,
     }));
   };
+}
+
+/** In the idle time after the final reads, a system with `role` is asked thousands of times. Most tests do not look at it. */
+export function withoutIdleTime(plan: Plan): Plan {
+  const { idleMs: _, minIdleMs: __, ...final } = plan.final;
+  return { ...plan, final };
 }
 
 /** For plans that a test has changed. The runs keep their recordings. */
