@@ -30,7 +30,9 @@ import { clientEndpoint, type MessageRecorder } from '../../messages/message-tra
 import { type ConnectionTap, type WireEvent, WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { BoundedLog } from '../../output/bounded-log.ts';
 import type { LogRecord } from '../../output/log-record.ts';
-import { heartbeatMsOf, type Plan } from '../../plan/plan.ts';
+// A value from plan.ts would add its schema library to the playground.
+import type { Plan } from '../../plan/plan.ts';
+import { HEARTBEAT_KEY } from '../../plan/stored-keys.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { BaseWorld } from '../shared/base-world.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
@@ -592,7 +594,7 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
 
   /** Waits for the server's next event: its tick writes one at least. */
   #probeClock(node: Node, done: (result: ProbeResult) => void): void {
-    const waitUs = 3 * heartbeatMsOf(this.#plan.cluster) * 1000;
+    const waitUs = 3 * this.#plan.cluster[HEARTBEAT_KEY] * 1000;
     this.#stage.queue.after(waitUs, () => {
       const { firstEvent: first, lastEvent: last } = node;
       if (first === undefined || last === undefined) {
