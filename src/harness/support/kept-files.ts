@@ -1,9 +1,7 @@
 /** Keeps files in the user's cache, by a hash of their inputs. */
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, linkSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import process from 'node:process';
-import { threadId } from 'node:worker_threads';
 import { privateCacheFolder, usualCacheFolder } from '../../build/user-cache.ts';
 
 const DRAFT = 'draft-';
@@ -35,7 +33,8 @@ export function keptFile(
     const { mtimeMs = 0 } = lstatSync(join(folder, old), { throwIfNoEntry: false }) ?? {};
     if (mtimeMs < Date.now() - DRAFT_MS) rmSync(join(folder, old), { force: true });
   }
-  const draft = join(folder, `${DRAFT}${process.pid}-${threadId}-${name}`);
+  // A pid would not be unique among containers that share the cache.
+  const draft = join(folder, `${DRAFT}${randomUUID()}-${name}`);
   try {
     make(draft);
     // If several processes have made it, all use the first result.
