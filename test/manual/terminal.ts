@@ -4,7 +4,8 @@
  *
  * The shell starts in what looks like a new clone: a scratch folder is mounted over the checkout, with the checkout's
  * folders in it, read-only. So a command that writes beside the sources writes into the scratch folder. The rest of
- * the root file system is read-only too.
+ * the root file system is read-only too, apart from Umpire's caches. With empty caches, each page would compile the same
+ * programs and initialize the same databases again.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,9 +20,10 @@ import {
 } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { projectRoot } from '../../src/build/installation.ts';
+import { keptFolder } from '../../src/harness/support/kept-files.ts';
 import { type Finished, ONE_CORE } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 import { sized } from '../support/setup/size.ts';
@@ -69,6 +71,8 @@ const mounted = new Set([
 
 const umpire = [process.execPath, ...commandLineArguments].map(quoted).join(' ');
 
+const userCache = keptFolder();
+
 function makeClone(clone: string): void {
   for (const file of projectFiles.filter(isCopied))
     cpSync(join(projectRoot, file), join(clone, file));
@@ -83,6 +87,11 @@ mount -t tmpfs tmpfs /dev/shm
 # This hides the socket of the Docker engine, which would lead out of the namespace.
 mount -t tmpfs tmpfs /run
 for folder in ${[...mounted].join(' ')}; do mount --bind -o ro "$CLONE/$folder" "$HOME/clone/$folder"; done
+# With a writable mount in the checkout, Umpire would copy the whole checkout for each run.
+mkdir -p "$NODE_COMPILE_CACHE" "$HOME/compiled"
+mount --bind "$NODE_COMPILE_CACHE" "$HOME/compiled"
+export NODE_COMPILE_CACHE=$HOME/compiled
+mount --bind ${quoted(userCache)} ${quoted(userCache)}
 mount --rbind "$HOME/clone" "$CLONE"
 mount -o remount,bind,ro /
 cd "$CLONE"
@@ -106,7 +115,8 @@ export function openTerminal(): Terminal {
       PATH: `${process.env.PATH}:/usr/sbin:/sbin`,
       HOME: home,
       TMPDIR: join(home, 'tmp'),
-      // These two only save processor time.
+      // These three only save processor time.
+      XDG_CACHE_HOME: dirname(userCache),
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       NODE_OPTIONS: sized(ONE_CORE.join(' '), undefined),
       // The marks of a page may use these two.
