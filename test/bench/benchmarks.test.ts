@@ -10,7 +10,7 @@ import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
 import { families } from '../../tools/bench/checkers/families.ts';
 import { sections } from '../../tools/bench/load/plan.ts';
 import { rows as serverRows } from '../../tools/bench/server/rows.ts';
-import { typeScriptArguments } from '../support/cli/programs.ts';
+import { commandLineArguments, typeScriptArguments } from '../support/cli/programs.ts';
 import { applications } from '../support/harness/zookeeper-applications.ts';
 import { apacheMissing } from '../support/real-servers/apache.ts';
 import { sized } from '../support/setup/size.ts';
@@ -82,7 +82,7 @@ const rounds: readonly Round[] = [
     file: 'tools/bench/checkers/main.ts',
     words: () => ['--data', writeHistories()],
     prints: [
-      ...Object.keys(families).map((name) => `\`${name}\`( \\| ${TIME} s, ${FIGURE} MB){2}`),
+      ...Object.keys(families).map((name) => `\`${name}\` \\| ${TIME} s, ${FIGURE} MB`),
       `good.ndjson( +${TIME}){3} +${FIGURE}× \\S+ linearizable`,
       `cores of 1 violations: median ${FIGURE} operations`,
       '2 generated histories: 0 unknown, 0 wrong',
@@ -96,8 +96,10 @@ const rounds: readonly Round[] = [
   },
   {
     file: 'tools/bench/commands/main.ts',
-    words: () => ['--baseline', 'tools/scripts/start.js', 'examples/stacks/jobs/done-twice.ts'],
-    missing: lacks('redis-server'),
+    words: () => [
+      `--baseline=${commandLineArguments[0]}`,
+      'test/support/process/restarting-ids-test.mjs',
+    ],
     prints: ['a passing test', 'its replay', 'its report', 'from test to the shrunk failure'].map(
       (row) => `${row}( +\\| +${FIGURE}){3} `,
     ),

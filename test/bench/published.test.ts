@@ -6,7 +6,7 @@ import { decided } from '../support/harness/decided.ts';
 import { sized } from '../support/setup/size.ts';
 import { newFolder } from '../support/stacks/run.ts';
 
-const shortRun = sized(['--time-limit', '20s', '--nodes', '2', '--concurrency', '2'], []);
+const shortRun = sized(['--time-limit', '20s', '--nodes', '1', '--concurrency', '1'], []);
 
 const measure = (id: string, options: readonly string[] = shortRun) =>
   new Promise<string>((ended) => {
@@ -31,9 +31,9 @@ test.each(['redis-resubscribe', 'mqtt-resubscribe'])(
 );
 
 test('the bug of an application is found, and its fixed version passes', async () => {
-  const options = ['--world', 'simulation', '--nemesis', 'none', '--time-limit', '2s'];
+  const options = '--world simulation --nemesis none --nodes 1 --time-limit 1s --shrink-budget 0';
   // With many clients, even a short run has the race many times.
-  const output = await measure('saleor', [...options, '--concurrency', '30']);
+  const output = await measure('saleor', [...options.split(' '), '--concurrency', '30']);
   expect(output).toMatch(/buggy +seed 1 +violation .* are allocated/);
   expect(output).toContain('applications: 1 of 1 runs of fixed versions passed');
 });

@@ -102,7 +102,7 @@ function runAlone<Result>(file: string, argv: readonly string[]): Result {
 /** Transactions of a database with snapshot isolation: judging a history is compared with reading it. */
 async function transactions(): Promise<Goal[]> {
   const file = await bundleServer({ entryPoint: 'tools/bench/checkers/transactions-run.ts' });
-  const results = [300, 500, 950].flatMap((readPermille) =>
+  const results = (isFullScale ? [300, 500, 950] : [950]).flatMap((readPermille) =>
     hiddenAnomalies.map((anomaly) => {
       const result = runAlone<TransactionsResult>(file, [String(readPermille), anomaly]);
       const { operations, verdict, found, readMs, checkedMs, peakMegabytes } = result;

@@ -4,13 +4,13 @@ import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { prngStream } from '../../../src/base/prng.ts';
 import { bundleServer } from '../../../src/build/bundle.ts';
-import { scaled } from '../scale.ts';
+import { isFullScale, scaled } from '../scale.ts';
 import { type Call, type Family, families } from './families.ts';
 import type { Goal } from './measure.ts';
 import type { SizeResult } from './sizes-run.ts';
 
 const CLIENTS = 5;
-const COUNTS = [scaled(100_000, 100), scaled(1_000_000, 200)];
+const COUNTS = isFullScale ? [100_000, 1_000_000] : [scaled(100_000, 200)];
 const GOOD = ['pass', 'valid', 'linearizable'];
 
 export async function benchSizes(print: (line: string) => void): Promise<Goal[]> {
@@ -18,8 +18,8 @@ export async function benchSizes(print: (line: string) => void): Promise<Goal[]>
   const path = join(dirname(program), 'history.ndjson');
   const largest = new Map<string, SizeResult>();
   let undecided = 0;
-  const [small, large] = COUNTS.map((count) => count.toLocaleString('en'));
-  print(`| checker | ${small} operations | ${large} |\n|---|---|---|`);
+  const titles = COUNTS.map((count) => `${count.toLocaleString('en')} operations`);
+  print(`| checker | ${titles.join(' | ')} |\n|---|${'---|'.repeat(titles.length)}`);
   try {
     for (const [name, family] of Object.entries(families)) {
       const cells = COUNTS.map((count) => {

@@ -11,8 +11,6 @@ import { isFullScale } from '../scale.ts';
 
 const USAGE = 'Usage: main.ts --baseline PATH/dist/umpire.js [--command PATH] [--seed SEED] FILE…';
 const [PASS, VIOLATION] = [0, 1];
-/** These options find the bug of examples/stacks/jobs/done-twice.ts at once. */
-const SMALL_ROUND = ['--nodes=1', '--time-limit=10s', '--nemesis=queue-lose-reply'];
 
 const { values, positionals: files } = parseArgs({
   allowPositionals: true,
@@ -45,10 +43,9 @@ function measure(command: string, file: string): Map<string, number> {
   };
   const summary = (): Summary => JSON.parse(lastOutput.trim().split('\n').at(-1) as string);
   const test = ['test', file, '--world=simulation', `--seed=${values.seed}`, '--json'];
-  if (!isFullScale) test.push(...SMALL_ROUND);
   try {
     // The first start fills the caches of the bundle and of the servers.
-    run([...test, '--time-limit=1s', '--nemesis=none'], PASS);
+    if (isFullScale) run([...test, '--time-limit=1s', '--nemesis=none'], PASS);
     const rows = new Map([['a passing test', run(test, PASS)]]);
     const { operations = 0, faultsVerified = 0 } = summary().counts;
     const planBytes = readFileSync(join(folder, 'store/latest/plan.json')).length;

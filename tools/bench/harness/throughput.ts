@@ -20,6 +20,7 @@ import { isFullScale, scaled } from '../scale.ts';
 const GOAL = 0.5;
 const ROUNDS = scaled(7);
 const TURN_MS = 1000;
+const LOOP_MS = scaled(TURN_MS, 100);
 
 const connect = (host: string, port: number): Redis => {
   const redis = new Redis(port, host, { maxRetriesPerRequest: 0 });
@@ -69,7 +70,7 @@ async function measureLoop(): Promise<number> {
   const startMs = performance.now();
   let reads = 0;
   const loop = async (client: Redis): Promise<void> => {
-    while (performance.now() - startMs < TURN_MS) {
+    while (performance.now() - startMs < LOOP_MS) {
       await client.get('x');
       reads++;
     }

@@ -17,7 +17,7 @@ import {
   PathWatchRequest,
   SetDataRequest,
 } from '../../../src/wire/client.ts';
-import { scaled } from '../scale.ts';
+import { isFullScale, scaled } from '../scale.ts';
 import { Ensemble } from './ensemble.ts';
 import { type RequestName, rows, WINDOWS } from './rows.ts';
 
@@ -47,7 +47,8 @@ function setCounting(state: 'on' | 'off'): void {
 }
 
 /** Valgrind writes out its count, and begins with a new one, whenever this function of libuv is called. */
-const mark = (): number => (isTimed ? performance.now() : getPriority());
+const mark = (isCounted: boolean): number =>
+  isCounted && !isTimed ? getPriority() : performance.now();
 
 const pathWatch = (xid: number, type: number, path: string): Uint8Array =>
   encodeRequest({ xid, type }, PathWatchRequest, { path, watch: false });
@@ -123,10 +124,11 @@ class Load {
     // A forced major collection would discard the optimized code.
     if (isCounted) globalThis.gc?.({ type: 'minor', execution: 'sync' });
     if (isCounted) setCounting('on');
-    const begun = mark();
+    const begun = mark(isCounted);
     this.#send(frames);
-    const ended = mark();
-    if (isCounted) setCounting('off');
+    const ended = mark(isCounted);
+    // After each switch Valgrind translates all code again, which takes longer than a small round.
+    if (isCounted && isFullScale) setCounting('off');
     const missing = expected - this.#ensemble.answers;
     if (missing !== 0) throw new Error(`${missing} of ${count} answers to ${name} are missing`);
     return ended - begun;
