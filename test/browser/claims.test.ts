@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { buildSite } from '../../src/cli/commands/claims/site.ts';
 import { leads } from '../../src/report/claims/leads.ts';
 import { chromiumPath, explainSkip, follow, launch } from './chromium.ts';
@@ -37,6 +37,7 @@ describe.skipIf(chromiumPath === undefined)('the page of claims', () => {
   async function open(file: string, look: Parameters<Browser['newContext']>[0]): Promise<Page> {
     complaints.length = 0;
     const context = await browser.newContext(look);
+    onTestFinished(() => context.close());
     const page = await context.newPage();
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(String(error)));
@@ -103,7 +104,7 @@ describe.skipIf(chromiumPath === undefined)('the page of claims', () => {
   });
 
   it('links to the playground and back; each link opens its scene', async () => {
-    const page = await open('claims.html', { locale: 'en' });
+    const page = await open('claims.html', { locale: 'en', reducedMotion: 'reduce' });
     const links: readonly string[] = await page.evaluate(
       "[...document.querySelectorAll('a.scene')].map((link) => link.hash.slice(1))",
     );

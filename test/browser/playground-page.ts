@@ -19,12 +19,20 @@ export const looks = [
   { colorScheme: 'dark', viewport: { width: 400, height: 850 } },
 ] as const;
 
+async function setLook(
+  page: Page,
+  { colorScheme, viewport }: (typeof looks)[number],
+): Promise<void> {
+  await page.emulateMedia({ colorScheme });
+  await page.setViewportSize(viewport);
+}
+
 export function usePlayground() {
   const folder = mkdtempSync(join(tmpdir(), 'umpire-playground-'));
   const file = join(folder, 'index.html');
   const address = pathToFileURL(file).href;
   const complaints: string[] = [];
-  const pages = new Map<(typeof looks)[number], Page>();
+  let shared: Page | undefined;
   let browser: Browser;
 
   beforeAll(async () => {
@@ -43,18 +51,18 @@ export function usePlayground() {
     rmSync(folder, { recursive: true, force: true });
   });
 
+  /** All tests use one page, because each open page keeps playing. */
   async function open(fragment: string, look: (typeof looks)[number] = looks[0]): Promise<Page> {
     complaints.length = 0;
-    const known = pages.get(look);
-    if (known !== undefined) {
-      // The page notices that its address has changed. It has not where a test runs a second time.
-      if (known.url() === address + fragment) await known.reload();
-      else await known.goto(address + fragment);
-      return known;
+    if (shared === undefined) {
+      shared = await visit(address + fragment, look);
+      return shared;
     }
-    const page = await visit(address + fragment, look);
-    pages.set(look, page);
-    return page;
+    await setLook(shared, look);
+    // The page notices that its address has changed. It has not where a test runs a second time.
+    if (shared.url() === address + fragment) await shared.reload();
+    else await shared.goto(address + fragment);
+    return shared;
   }
 
   /** A first visit: a new browser profile loads the page. */
@@ -89,9 +97,8 @@ export async function until(page: Page, selector: string, pattern: RegExp): Prom
 export async function expectToFit(page: Page, look: (typeof looks)[number]): Promise<void> {
   const others = looks.filter((one) => one !== look);
   const colors = new Set<string>();
-  for (const { colorScheme, viewport } of [...others, look]) {
-    await page.emulateMedia({ colorScheme });
-    await page.setViewportSize(viewport);
+  for (const one of [...others, look]) {
+    await setLook(page, one);
     // Servers need some frames to move to their new places.
     const overflow = 'document.documentElement.scrollWidth - innerWidth';
     await expect.poll(() => page.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
