@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type HeldLock, Lock, ZooKeeper } from '../../src/api/client.ts';
-import { freePorts } from '../support/real-servers/apache.ts';
+import { freePorts, QUICK_JAVA } from '../support/real-servers/apache.ts';
 import { startUmpire, type UmpireServer, untilMode } from '../support/real-servers/umpire.ts';
 
 const python = '/usr/bin/python3';
@@ -125,6 +125,7 @@ describe.skipIf(!hasKazoo && !hasCli && !hasJava)('foreign clients', () => {
     const run = spawnSync('sh', [zkCli, '-server', hosts], {
       encoding: 'utf8',
       timeout: 60_000,
+      env: { ...process.env, CLIENT_JVMFLAGS: QUICK_JAVA.join(' ') },
       input: `${commands.join('\n')}\n`,
     });
     expect(run.stderr).toMatch(/Created \/cli/);
@@ -143,9 +144,17 @@ describe.skipIf(!hasKazoo && !hasCli && !hasJava)('foreign clients', () => {
         new URL('../support/foreign-clients/async-creates.java', import.meta.url),
       );
       const create = (port: number): string => {
-        const args = [source, `127.0.0.1:${port}`, '/async', '20000', '1000'];
-        return spawnSync('java', ['-cp', zkJar, ...args], { encoding: 'utf8', timeout: 110_000 })
-          .stdout;
+        const args = [
+          ...QUICK_JAVA,
+          '-cp',
+          zkJar,
+          source,
+          `127.0.0.1:${port}`,
+          '/async',
+          '20000',
+          '1000',
+        ];
+        return spawnSync('java', args, { encoding: 'utf8', timeout: 110_000 }).stdout;
       };
       const [clientPort = 0] = await freePorts(1);
       const alone = startUmpire({ dir: join(dir, 'alone'), clientPort });

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { parseQuorumVerifier } from '../../src/server/core/quorum/quorum-verifier.ts';
 import { MalformedError } from '../../src/wire/jute.ts';
-import { apacheMissing, CLASS_PATH } from '../support/real-servers/apache.ts';
+import { apacheMissing, CLASS_PATH, QUICK_JAVA } from '../support/real-servers/apache.ts';
 
 const missing = apacheMissing();
 if (missing !== undefined) console.log(`groups of servers: skipped, ${missing}`);
@@ -52,7 +52,7 @@ test.skipIf(missing !== undefined)('groups and weights decide as in Apache ZooKe
     new URL('../support/foreign-clients/quorum-groups.java', import.meta.url),
   );
   const input = members.map((text) => `${Buffer.from(text).toString('base64')}\n`).join('');
-  const java = spawnSync('java', ['-cp', CLASS_PATH.join(':'), program], {
+  const java = spawnSync('java', [...QUICK_JAVA, '-cp', CLASS_PATH.join(':'), program], {
     input,
     encoding: 'utf8',
   });

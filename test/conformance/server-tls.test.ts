@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createServer, type EmbeddedServer } from '../../src/api/server.ts';
 import { isDistinguishedName } from '../../src/server/core/access/distinguished-name.ts';
 import { nameText } from '../../src/server/runtime/tls/subject.ts';
-import { apacheMissing } from '../support/real-servers/apache.ts';
+import { apacheMissing, QUICK_JAVA } from '../support/real-servers/apache.ts';
 import { hasOpenssl, makeCertificate } from '../support/real-servers/certificate.ts';
 
 const missing = apacheMissing() ?? (hasOpenssl ? undefined : 'openssl is missing');
@@ -49,7 +49,7 @@ describe.skipIf(missing !== undefined)('zkCli with TLS', () => {
     const commands = ['create /secure hello x509:CN=localhost:cdrwa', 'get /secure'];
     const main = 'org.apache.zookeeper.ZooKeeperMain';
     const args = ['-cp', classPath, ...flags, main, '-server', server.connectString];
-    const child = spawn('java', args);
+    const child = spawn('java', [...QUICK_JAVA, ...args]);
     child.stdin.end([...commands, 'getAcl /secure', 'quit', ''].join('\n'));
     const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)]);
     expect(errors).toMatch(/Created \/secure/);
@@ -65,7 +65,8 @@ describe.skipIf(!hasJava)('names of certificate owners', () => {
       new URL('../support/foreign-clients/x500-names.java', import.meta.url),
     );
     const input = inputs.map((bytes) => `${Buffer.from(bytes).toString('base64')}\n`).join('');
-    return spawnSync('java', [program], { input, encoding: 'utf8' }).stdout.trimEnd().split('\n');
+    const { stdout } = spawnSync('java', [...QUICK_JAVA, program], { input, encoding: 'utf8' });
+    return stdout.trimEnd().split('\n');
   };
 
   const der = (tag: number, ...parts: readonly Uint8Array[]): Uint8Array => {

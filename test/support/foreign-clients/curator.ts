@@ -23,5 +23,5 @@ export function canRunCurator(): boolean {
 
 /** The arguments of `java` for a source file. */
 export function curatorArguments(file: string, ...more: readonly string[]): string[] {
-  return [QUICK_JAVA, '-cp', jars.join(':'), file, ...more];
+  return [...QUICK_JAVA, '-cp', jars.join(':'), file, ...more];
 }

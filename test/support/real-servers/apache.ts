@@ -32,8 +32,8 @@ export function apacheMissing(): string | undefined {
   return java.error === undefined ? undefined : `java cannot be run: ${java.error.message}`;
 }
 
-/** The Java programs of tests end before the optimizing compiler pays off. Without it, they need less processor time. */
-export const QUICK_JAVA = '-XX:TieredStopAtLevel=1';
+/** The Java programs of tests end before the optimizing compiler and the parallel garbage collector pay off. */
+export const QUICK_JAVA = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 
 export interface ApacheOptions {
   /** Holds zoo.cfg, the log and `data`; made where it does not exist. */
@@ -95,7 +95,7 @@ function spawnServer(
   logFile: string,
   {
     systemProperties = {},
-    javaOptions = ['-Xmx256m', '-XX:+UseSerialGC', QUICK_JAVA],
+    javaOptions = ['-Xmx256m', ...QUICK_JAVA],
   }: Pick<ApacheOptions, 'systemProperties' | 'javaOptions'>,
 ): ChildProcess {
   const properties = Object.entries({
