@@ -4,35 +4,20 @@ import { cpSync, readdirSync, readFileSync, realpathSync, writeFileSync } from '
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { projectRoot } from '../../src/build/installation.ts';
-import { findEngine } from '../../src/harness/world/container/docker.ts';
-import { hostBaseTag, packHostBase } from '../../src/harness/world/container/image-base.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
+import { databaseImage } from '../support/container/database-image.ts';
+import { engineMissing } from '../support/container/sandbox.ts';
 import { newFolder, runStack } from '../support/stacks/run.ts';
 
 const { PATH, UMPIRE_TEST_COMPOSE } = process.env;
 const COMPOSE = { PATH: [UMPIRE_TEST_COMPOSE, PATH].filter(Boolean).join(':') };
 const PASSWORD = 'open "sesame" 4711';
 const ORDERS = join(projectRoot, 'test/support/stacks/orders');
-const SERVERS = {
-  name: 'databases',
-  needed: 'sh cp rm mkdir ls id grep chmod sleep mktemp dirname cat redis-server redis-cli'.split(
-    ' ',
-  ),
-  wanted: [],
-  trees: [
-    ...['postgres', 'initdb', 'pg_ctl', 'psql'].map((name) => `/usr/lib/postgresql/*/bin/${name}`),
-    ...['plpgsql', 'dict_snowball'].map((name) => `/usr/lib/postgresql/*/lib/${name}.so`),
-    '/usr/share/postgresql',
-    '/usr/share/zoneinfo/UTC',
-  ],
-};
 let image = '';
 
 beforeEach(async ({ skip }) => {
-  const engine = await findEngine();
-  if (typeof engine === 'string') return skip(engine);
-  const tags = execFileSync('docker', ['images', '-q', hostBaseTag(SERVERS)], { encoding: 'utf8' });
-  image = tags === '' ? await packHostBase(engine.docker, SERVERS) : hostBaseTag(SERVERS);
+  skip(engineMissing !== undefined, engineMissing);
+  image = await databaseImage();
 });
 
 /** Returns the test file that `init` writes, with a request, an invariant and a script of these faults. */

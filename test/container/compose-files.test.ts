@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { SERVICE_FAULTS } from '../../src/harness/nemesis/service-faults.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
-import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
+import { baseImage, engineMissing } from '../support/container/sandbox.ts';
 import { ECHOES, newFolder, runStack } from '../support/stacks/run.ts';
 
 const { PATH, UMPIRE_TEST_COMPOSE } = process.env;
@@ -17,13 +17,11 @@ const FIRST = { DOCKER_BUILDKIT: '0' };
 const SECOND = { ...FIRST, PATH: [UMPIRE_TEST_COMPOSE, PATH].filter(Boolean).join(':') };
 const docker = (...args) => execFileSync('docker', args, { encoding: 'utf8' });
 const SERVE = 'http.createServer((_, reply) => reply.end()).listen(8000)';
-let sandbox: Sandbox;
 let image = '';
 
 beforeEach(async ({ skip }) => {
   skip(engineMissing !== undefined, engineMissing);
-  sandbox ??= await openSandbox();
-  image = sandbox.images.base;
+  image ||= await baseImage();
 });
 
 const contentOf = (folder) =>
@@ -60,7 +58,7 @@ const QUIET = '--nemesis none --concurrency 1';
 const verdictIn = (output) => /^\S+ [A-Z ]{4,} .*/m.exec(output)?.[0] ?? output;
 const logOf = (run, name = 'servers/1/server.log') => readFileSync(run.file(name), 'utf8');
 
-test('nodes and other services reach only the allowed port of the host', async () => {
+test('only the allowed port of the host is reached, and multicast and datagrams count as traffic', async () => {
   // The mocks listen on the host's address in a network of this test.
   const network = docker('network', 'create', `umpire-test-${randomUUID()}`).trim();
   onTestFinished(() => void docker('network', 'rm', network));
@@ -79,25 +77,40 @@ test('nodes and other services reach only the allowed port of the host', async (
     onTestFinished(() => void mock.close());
     ports.push(mock.address().port);
   }
+  const script = [
+    { fault: 'partition-one', target: 1, afterMs: 500, forMs: 100 },
+    { fault: 'metrics-pause', afterMs: 100, forMs: 100 },
+  ];
+  const common = `image: ${image}, volumes: ['.:/app:ro']`;
   const { file } = project({
-    'umpire.mjs': TEST_FILE.replace('nodes:', `allowedAddresses: ['${host}:${ports[0]}'], nodes:`),
+    'umpire.mjs': TEST_FILE.replace(
+      "nodes: ['n1']",
+      `allowedAddresses: ['${host}:${ports[0]}'], nodes: ['n1', 'n2']`,
+    ).replace('pauseMs: 100', `pauseMs: 100, script: ${JSON.stringify(script)}`),
+    'node.cjs': `require('node:http').createServer((_, reply) => reply.end()).listen(8000);
+      const socket = require('node:dgram').createSocket('udp4').on('error', () => {});
+      socket.bind(5000, () => socket.addMembership('239.1.2.3'));
+      setInterval(() => socket.send('a', 5000, process.env.TO, () => {}), 50);`,
     'call.mjs': `import dns from 'node:dns/promises';
-      import http from 'node:http';
       for (const port of [${ports}]) await fetch(\`http://${host}:\${port}/\${process.argv[2]}\`).catch(() => {});
       for (let count = 0; count < 20; count++)
         for (const name of ['stopped', 'bank.example']) await dns.lookup(name).catch(({ code }) => console.log(code));
-      if (process.argv[2] === 'node') ${SERVE};`,
+      if (process.argv[2] === 'node') await import('./node.cjs');`,
     'compose.yaml': `services:
-      job: { image: ${image}, command: [node, /call.mjs, job], volumes: ['./call.mjs:/call.mjs:ro'] }
+      job: { ${common}, command: node /app/call.mjs job }
+      metrics: { ${common}, command: sleep 999 }
       n1:
         image: ${image}
-        command: [node, /call.mjs, node]
-        volumes: ['./call.mjs:/call.mjs:ro']
+        command: node /app/call.mjs node
+        environment: [TO=239.1.2.3]
+        volumes: ['.:/app:ro']
         expose: [8000]
-        depends_on: { job: { condition: service_completed_successfully } }`,
+        depends_on: { job: { condition: service_completed_successfully } }
+      n2: { ${common}, command: node /app/node.cjs, environment: [TO=metrics], expose: [8000] }`,
   });
-  const { output, run } = await runStack(file, QUIET, SECOND);
+  const { output, run } = await runStack(file, '--concurrency 2', SECOND);
   expect(verdictIn(output)).toContain('PASS');
+  expect(output).toContain('faults tested: 1 metrics-pause, 1 partition-one');
   expect(reached).toEqual(['allowed/job', 'allowed/node']);
   expect(output).toContain(`blocked connections to ${host}:${ports[1]}, bank.example.`);
   // A lookup that waited for its timeout would give EAI_AGAIN.
@@ -223,7 +236,7 @@ test.each([
   ['keeps ending', 'always', ', and its restart policy restarts it'],
 ])('a database that %s is named, and its node is not blamed', async (_, restart, text) => {
   const { file } = project({
-    'umpire.mjs': TEST_FILE,
+    'umpire.mjs': TEST_FILE.replace('pauseMs: 100', 'pauseMs: 100, progressMs: 15_000'),
     'db.cjs': `const fs = require('fs');
       const end = () => (fs.writeFileSync('/full', ''), console.log('no space left'), process.exit(1));
       if (fs.existsSync('/full')) end();
@@ -278,30 +291,6 @@ test('a service that a node dials gets the faults of `uses`, and one that none d
   const { output } = await runStack(drawn, '--concurrency 2 --without process,connection', SECOND);
   expect(output).toMatch(/faults tested: .*db-kill/);
   expect(output).toMatch(/idle-\S+ (was|were) not tested: no node used idle/);
-});
-
-test('multicast between nodes counts as traffic, and so do datagrams to a service', async () => {
-  const script = [
-    { fault: 'partition-one', target: 1, afterMs: 500, forMs: 100 },
-    { fault: 'metrics-pause', afterMs: 100, forMs: 100 },
-  ];
-  const common = `image: ${image}, volumes: ['.:/app:ro']`;
-  const { file } = project({
-    'node.cjs': `require('node:http').createServer((_, reply) => reply.end()).listen(8000);
-      const socket = require('node:dgram').createSocket('udp4').on('error', () => {});
-      socket.bind(5000, () => socket.addMembership('239.1.2.3'));
-      setInterval(() => socket.send('a', 5000, process.argv[2], () => {}), 50);`,
-    'umpire.mjs': TEST_FILE.replace("['n1']", "['n1', 'n2']").replace(
-      'pauseMs: 100',
-      `pauseMs: 100, script: ${JSON.stringify(script)}`,
-    ),
-    'compose.yaml': `services:
-  metrics: { ${common}, command: sleep 999 }
-  n1: { ${common}, command: node /app/node.cjs 239.1.2.3, expose: [8000] }
-  n2: { ${common}, command: node /app/node.cjs metrics, expose: [8000] }`,
-  });
-  const { output } = await runStack(file, '--concurrency 2', SECOND);
-  expect(output).toContain('faults tested: 1 metrics-pause, 1 partition-one');
 });
 
 test("the volumes of the user's container are refused", async () => {

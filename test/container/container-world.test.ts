@@ -62,6 +62,15 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
         ok: true,
         value: { data: new Uint8Array([1]), server: 2 },
       });
+
+      // The wall clock moves and comes back, and the monotonic clock does not notice.
+      await rig.inject({ action: 'set-clock', node: 2, offsetMs: -3500 });
+      const moved = await rig.probe({ probe: 'clock', node: 2 });
+      expect(Math.abs(moved.wallOffsetMs + 3500)).toBeLessThan(250);
+      expect(Math.abs(moved.monotonicDriftMs)).toBeLessThan(500);
+      await rig.inject({ action: 'set-clock', node: 2, offsetMs: 0 });
+      const healed = await rig.probe({ probe: 'clock', node: 2 });
+      expect(Math.abs(healed.wallOffsetMs)).toBeLessThan(250);
       expect(rig.exits).toEqual([]);
     } finally {
       const files = await rig.stop();
@@ -71,22 +80,6 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
         expect([...names.keys()]).toContain('server.log');
         expect([...names.keys()].some((name) => name.startsWith('version-2/log.'))).toBe(true);
       }
-    }
-  });
-
-  test('a wall clock moves and comes back; the monotonic clock does not notice', async () => {
-    const rig = openRig(sandbox.host);
-    try {
-      await rig.start();
-      await rig.inject({ action: 'set-clock', node: 2, offsetMs: -3500 });
-      const moved = await rig.probe({ probe: 'clock', node: 2 });
-      expect(Math.abs(moved.wallOffsetMs + 3500)).toBeLessThan(250);
-      expect(Math.abs(moved.monotonicDriftMs)).toBeLessThan(500);
-      await rig.inject({ action: 'set-clock', node: 2, offsetMs: 0 });
-      const healed = await rig.probe({ probe: 'clock', node: 2 });
-      expect(Math.abs(healed.wallOffsetMs)).toBeLessThan(250);
-    } finally {
-      await rig.stop();
     }
   });
 

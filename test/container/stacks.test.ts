@@ -1,44 +1,12 @@
 /** Services from an image that is made of this host's programs. */
-import { execFileSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
-import { afterAll, beforeEach, expect, test } from 'vitest';
-import { packHostBase } from '../../src/harness/world/container/image-base.ts';
-import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
+import { beforeEach, expect, test } from 'vitest';
+import { databaseImage } from '../support/container/database-image.ts';
+import { engineMissing } from '../support/container/sandbox.ts';
 import { runRow } from '../support/controls/run.ts';
 import { lockRows } from '../support/controls/verdict-rows.ts';
 import { LISTS, newFolder, runStack } from '../support/stacks/run.ts';
 
-const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' });
-let sandbox: Sandbox;
-
-beforeEach(async ({ skip }) => {
-  skip(engineMissing !== undefined, engineMissing);
-  sandbox ??= await openSandbox();
-});
-
-let image: string | undefined;
-afterAll(() => void (image && docker('rmi', image)));
-
-async function databaseImage(): Promise<string> {
-  image ??= await packHostBase(sandbox.engine.docker, {
-    name: `test-${randomUUID()}`,
-    needed: ['sh', 'rm', 'sed', 'locale', 'redis-server', 'redis-check-aof'],
-    wanted: [],
-    trees: [
-      ...[
-        'bin/postgres',
-        'bin/initdb',
-        'bin/pg_dump',
-        'bin/pg_dumpall',
-        'bin/pg_restore',
-        'lib/plpgsql.so',
-        'lib/dict_snowball.so',
-      ].map((file) => `/usr/lib/postgresql/*/${file}`),
-      ...['/usr/share/postgresql', '/usr/share/zoneinfo/Etc', '/etc/passwd'],
-    ],
-  });
-  return image;
-}
+beforeEach(({ skip }) => skip(engineMissing !== undefined, engineMissing));
 
 test('PostgreSQL and Redis run from an image, and come back after their faults', async () => {
   const { output, verified } = await runStack(LISTS, '--workload images --nodes 1', {

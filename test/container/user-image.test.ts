@@ -8,10 +8,8 @@ import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { RunDirectory } from '../../src/harness/store/store.ts';
 import { type Engine, findEngine } from '../../src/harness/world/container/docker.ts';
 import { followProgress } from '../../src/harness/world/container/engine-timeouts.ts';
-import { prepareImages } from '../../src/harness/world/container/images.ts';
-import { serverStage } from '../../src/systems/zookeeper/hosts/image.ts';
 import { runDecided, runUmpire } from '../support/cli/command-line.ts';
-import { engineMissing } from '../support/container/sandbox.ts';
+import { baseImage, engineMissing } from '../support/container/sandbox.ts';
 import { runStack } from '../support/stacks/run.ts';
 
 const REDIS = '/usr/bin/redis-server';
@@ -61,7 +59,7 @@ test('an image without a shell gets verified faults, and its data is kept', asyn
 });
 
 test('a kill inside a write reaches a program in a container', async () => {
-  const IMAGE = (await prepareImages((await findEngine()) as Engine, serverStage, {})).base;
+  const IMAGE = await baseImage();
   const { run } = await runStack(join(file, '../saved-image.mjs'), '--world container', { IMAGE });
   expect(readFileSync(run.file('servers/1/server.log'), 'utf8')).toContain('found 0 bytes');
 });

@@ -26,6 +26,7 @@ export const workload = defineWorkload(system, {
     read: async (client) => (await client.smembers('set')).map(Number),
   },
   final: [{ f: 'read' }],
+  catchUpMs: 1000,
   check: checkSetFull,
   script: [['partition-one', 1], ['pause', 1], ['kill', 2], ['kill', 1]].map(([fault, target]) => ({ fault, target, afterMs: 200, forMs: 300, awaitsService: true })),
 });

@@ -41,6 +41,12 @@ export async function openSandbox(engine: Engine | string = found): Promise<Sand
   };
 }
 
+/** The image with Node.js and a shell, for tests that need no host. */
+export async function baseImage(): Promise<string> {
+  if (typeof found === 'string') throw new Error(found);
+  return (await prepareImages(found, {}, {})).base;
+}
+
 /** Names of containers and networks of these runs that are in the engine. */
 export async function namesOf(engine: Engine, isOurs: (run: string) => boolean): Promise<string[]> {
   const filters = { label: [RUN_LABEL] };

@@ -3,8 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleServer } from '../../../src/build/bundle.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
-import { findEngine } from '../../../src/harness/world/container/docker.ts';
-import { prepareImages } from '../../../src/harness/world/container/images.ts';
+import { baseImage } from './sandbox.ts';
 
 export interface ServerContext {
   readonly dockerfile: string;
@@ -13,9 +12,7 @@ export interface ServerContext {
 }
 
 export async function makeServerContext(folder: string): Promise<ServerContext> {
-  const engine = await findEngine();
-  if (typeof engine === 'string') throw new Error(engine);
-  const { base } = await prepareImages(engine, {}, {});
+  const base = await baseImage();
   const context = join(folder, 'dist');
   for (const name of ['main', 'container/main']) {
     const outputFile = join(context, `${name}.js`);

@@ -1,0 +1,28 @@
+/** An image with this host's PostgreSQL and Redis. The engine keeps it, because packing takes seconds. */
+import { execFileSync } from 'node:child_process';
+import { type Engine, findEngine } from '../../../src/harness/world/container/docker.ts';
+import { hostBaseTag, packHostBase } from '../../../src/harness/world/container/image-base.ts';
+
+const POSTGRES = ['postgres', 'initdb', 'pg_ctl', 'psql', 'pg_dump', 'pg_dumpall', 'pg_restore'];
+const DATABASES = {
+  name: 'databases',
+  needed: [
+    ...'sh cp rm mkdir ls id grep sed chmod sleep mktemp dirname cat locale'.split(' '),
+    ...['redis-server', 'redis-cli', 'redis-check-aof'],
+  ],
+  wanted: [],
+  trees: [
+    ...POSTGRES.map((name) => `/usr/lib/postgresql/*/bin/${name}`),
+    ...['plpgsql', 'dict_snowball'].map((name) => `/usr/lib/postgresql/*/lib/${name}.so`),
+    '/usr/share/postgresql',
+    '/usr/share/zoneinfo/UTC',
+    '/usr/share/zoneinfo/Etc',
+    '/etc/passwd',
+  ],
+};
+
+export async function databaseImage(): Promise<string> {
+  const tag = hostBaseTag(DATABASES);
+  if (execFileSync('docker', ['images', '-q', tag], { encoding: 'utf8' }) !== '') return tag;
+  return await packHostBase(((await findEngine()) as Engine).docker, DATABASES);
+}
