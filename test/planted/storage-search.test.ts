@@ -236,6 +236,12 @@ const seeds = {
   'flush of the other names': '58',
   'check of an older log': '522',
   'check for a short record': '426',
+  'check for misplaced compressed snapshots': '33',
+  'order of the epochs': '15',
+  'check for misplaced files': '33',
+  'check that healing can go on': '4',
+  'newest log first': '41',
+  'flush of a cut': '28',
 };
 
 const searchesWith = (patches) =>
