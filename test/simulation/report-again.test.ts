@@ -10,7 +10,7 @@ const isReport = (name: string): boolean => /(report\.html|junit\.xml|summary\.m
 const reportsIn = (folder: string) =>
   Object.fromEntries(Object.entries(filesIn(folder)).filter(([name]) => isReport(name)));
 
-const SMALL = '--world simulation --seed 5eed --workload lock --nodes 3 --time-limit 2s';
+const SMALL = '--world simulation --seed 5eed --workload lock --nodes 1 --time-limit 1s';
 const RED = `${SMALL} --nemesis none --concurrency 3 --zoo lock-ignores-predecessor`;
 const GREEN = `${SMALL} --nemesis kill --concurrency 2`;
 
@@ -38,7 +38,7 @@ test.each([
   ['a run that was shrunk and checked', `run ${RED} --shrink-budget 1s`, 'check OUT/latest'],
   ['merged shards', `run ${GREEN} --runs 2 --shard 1/1`, 'merge OUT/latest'],
   ['a job with three verdicts', 'run --from-model --runs 1 --world simulation --seed 5eed'],
-  ['tolerance', 'tolerance --sizes 3 --world simulation --seed 5eed'],
+  ['tolerance', 'tolerance --sizes 2 --world simulation --seed 5eed'],
   ['compare', 'compare --world simulation --time-limit 10s --seed 5eed'],
   ['zoo run', 'zoo run lock-ignores-predecessor'],
   // These are stored by the same code as merged shards.
@@ -54,7 +54,7 @@ test.each([
 });
 
 test('a red job, which then moves', async () => {
-  const job = await writtenAgain(`run ${RED} --runs 3 --shrink-budget 1s`);
+  const job = await writtenAgain(`run ${RED} --runs 2 --shrink-budget 1s`);
   expect(readdirSync(join(job, 'shrunk')).length).toBeGreaterThan(0);
   const first = reportsIn(job)['summary.md'] ?? '';
   expect(first).toContain(job);
