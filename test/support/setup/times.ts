@@ -18,8 +18,11 @@ function childrenMs(): number {
   return (Number(user) + Number(system)) * TICK_MS;
 }
 
+/** A test may replace this method. */
+const cpuUsage = process.cpuUsage.bind(process);
+
 function processorMs(): number {
-  const { user, system } = process.cpuUsage();
+  const { user, system } = cpuUsage();
   return (user + system) / 1000 + childrenMs();
 }
 

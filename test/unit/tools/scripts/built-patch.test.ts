@@ -1,3 +1,4 @@
+import { runInThisContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { applyPatches } from '../../../../src/build/bundle.ts';
 import { builtPatch } from '../../../../tools/scripts/built-patch.ts';
@@ -25,7 +26,7 @@ function sum3(first, second2) {
 
 function patched(find, replacement) {
   const built = builtPatch(PROGRAM, SOURCE, { file: 'sum.ts', find, replacement });
-  return new Function(`${applyPatches(PROGRAM, [built])}; return sum3(1, 5);`)();
+  return runInThisContext(`(() => { ${applyPatches(PROGRAM, [built])}; return sum3(1, 5); })()`);
 }
 
 test.each([
