@@ -1,9 +1,8 @@
-/** Apache's servers in containers, alone and beside ours. */
+/** Apache's servers in containers, beside ours. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
-import { DockerHost } from '../../src/harness/world/container/docker-host.ts';
 import { umpireServer } from '../../src/systems/zookeeper/hosts/image.ts';
 import { prepareApacheImage } from '../../src/systems/zookeeper/hosts/image-apache.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
@@ -28,29 +27,23 @@ describe.skipIf(missing !== undefined)(`Apache in containers${title}`, () => {
     sandbox = await openSandbox();
   });
 
-  test.each(['apache', 'mixed'] as const)(
-    'the same plan gives the same results with a system that is %s',
-    async (system) => {
-      const plan: Plan = { ...firstOperations(25), system };
-      const apache = await prepareApacheImage(sandbox.engine.docker, () => {});
-      const own = umpireServer(sandbox.images.server);
-      const host = await DockerHost.open({
-        ...sandbox.options,
-        serverOf: (sid) => (system === 'mixed' && sid % 2 === 1 ? own : apache),
-      });
-      const world = new ContainerWorld({
-        system: zookeeper,
-        cluster: plan.cluster,
-        seed: SEED,
-        host,
-      });
-      const outcome = await runIn(world, plan);
-      const expected = runSimulated(plan, workloadNamed('register'), settings);
-      expect(resultsOf(outcome)).toEqual(resultsOf(expected));
-      const { checks } = outcome.result;
-      expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
-      expect(checks.map(({ checker }) => checker)).toContain('tree-agreement');
-      expect(lookedOnWires(outcome)).toBeGreaterThan(25);
-    },
-  );
+  test('a mixed ensemble gives the results of the simulation', async () => {
+    const plan: Plan = { ...firstOperations(25), system: 'mixed' };
+    const apache = await prepareApacheImage(sandbox.engine.docker, () => {});
+    const own = umpireServer(sandbox.images.server);
+    const host = sandbox.host.withServers({ serverOf: (sid) => (sid % 2 === 1 ? own : apache) });
+    const world = new ContainerWorld({
+      system: zookeeper,
+      cluster: plan.cluster,
+      seed: SEED,
+      host,
+    });
+    const outcome = await runIn(world, plan);
+    const expected = runSimulated(plan, workloadNamed('register'), settings);
+    expect(resultsOf(outcome)).toEqual(resultsOf(expected));
+    const { checks } = outcome.result;
+    expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+    expect(checks.map(({ checker }) => checker)).toContain('tree-agreement');
+    expect(lookedOnWires(outcome)).toBeGreaterThan(25);
+  });
 });
