@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { projectRoot } from '../../src/build/installation.ts';
 import { sized } from '../support/setup/size.ts';
 
-test('the installed package has complete types and licenses, and runs its commands', () => {
+test('the installed package keeps its size limit, has complete types and licenses, and runs its commands', () => {
   const args = ['run', 'try-package', '--', ...sized(['--quick'], [])];
   const { status, stdout, stderr } = spawnSync('npm', args, { cwd: projectRoot, encoding: 'utf8' });
   expect(status, stdout + stderr).toBe(0);

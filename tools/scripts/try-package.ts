@@ -1,8 +1,8 @@
 /**
  * `npm run try-package`: installs the package into two projects, from the file of `npm pack` and from git, and runs the short
  * job in the first and one simulation in the second. The first project has an old ioredis, and uses every export and more
- * commands. With `--quick` there is one build, with a small zoo. npm stays offline, and uses the cache that `npm ci` filled. The
- * clone is only read.
+ * commands. With `--quick` there is one build, and one version of TypeScript. npm stays offline, and uses the cache that `npm ci`
+ * filled. The clone is only read.
  */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
@@ -24,7 +24,6 @@ import manifest from '../../package.json' with { type: 'json' };
 import { projectRoot } from '../../src/build/installation.ts';
 import { sourcesSeed } from '../../src/build/umpire-version.ts';
 import { ExitCode } from '../../src/harness/interfaces/result.ts';
-import { aimedEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { entryPoints } from './entry-points.ts';
 
 const PACKAGES_MAX = 20;
@@ -42,6 +41,8 @@ const project = join(folder, 'project');
 const gitProject = join(folder, 'git-project');
 const tarball = join(folder, `umpire-${manifest.version}.tgz`);
 const repository = join(folder, 'umpire.git');
+/** npx takes longer to start than many commands, so only a few use it. */
+const UMPIRE = 'node_modules/umpire/dist/umpire.js';
 
 Object.assign(process.env, {
   npm_config_offline: 'true',
@@ -56,6 +57,12 @@ Object.assign(process.env, {
 function run(program: string, ...args: readonly string[]): string {
   return execFileSync(program, args, { cwd: project, encoding: 'utf8', stdio: 'pipe' });
 }
+
+const umpire = (line: string): string => run('node', UMPIRE, ...line.split(' '));
+
+/** For a command that may fail. */
+const tryUmpire = (line: string) =>
+  spawnSync('node', [UMPIRE, ...line.split(' ')], { cwd: project, encoding: 'utf8' });
 
 function expect(condition: boolean, sentence: string, output = ''): void {
   if (!condition) throw new Error(`${sentence}\n${output}`);
@@ -74,11 +81,6 @@ async function commitClone(): Promise<void> {
     start('git', ['--git-dir', repository, '--work-tree', '.', ...args], { cwd: projectRoot });
   await start('git', ['init', '--bare', repository]);
   await git('add', '--all');
-  if (options.quick === true) {
-    // The build bundles the programs again for each bug, which takes most of its time.
-    const unused = aimedEntries().filter(({ id }) => !BUGS.includes(id));
-    await git('rm', '--cached', '--quiet', ...unused.map(({ id }) => `zoo/${id}.json`));
-  }
   const author = ['-c', 'user.name=umpire', '-c', 'user.email=umpire@localhost'];
   await git(...author, 'commit', '--quiet', '--no-gpg-sign', '--message', 'Try the package');
 }
@@ -204,8 +206,7 @@ function checkLicenses(): void {
 }
 
 function refuseOldIoredis(): void {
-  const args = ['umpire', 'worker', '--redis', 'redis://127.0.0.1:1'];
-  const { status, stderr } = spawnSync('npx', args, { cwd: project, encoding: 'utf8' });
+  const { status, stderr } = tryUmpire('worker --redis redis://127.0.0.1:1');
   const isRefused =
     status === ExitCode['harness-error'] && /ioredis 5\.8\.0.*ioredis@6/s.test(stderr);
   expect(isRefused, 'umpire worker says which ioredis it needs', stderr);
@@ -220,9 +221,9 @@ function takeTheTour(): void {
 }
 
 function useCommands(): void {
-  const umpire = (line: string): string => run('npx', 'umpire', ...line.split(' '));
   expect(umpire('list').includes('half-is-enough'), 'umpire list');
-  const simulated = umpire('run --world simulation --workload lock --seed 5eed --time-limit 2s');
+  const line = 'umpire run --world simulation --workload lock --seed 5eed --time-limit 2s';
+  const simulated = run('npx', ...line.split(' '));
   const [, replay = ''] = /npx umpire (replay .+)/.exec(simulated) ?? [];
   expect(replay !== '' && !simulated.includes('npm run'), 'umpire run, with hints that work here');
   expect(umpire(replay).includes('PASS'), 'umpire replay');
@@ -234,28 +235,13 @@ function useCommands(): void {
 
 /** As docs/start/first-test.md begins, with Node.js as it is: no loader of TypeScript. */
 function testOwnSystem(): void {
-  run('npx', 'umpire', 'init');
-  const test = ['umpire', 'test', '--time-limit', '5s', ...SEED];
-  expect(run('npx', ...test).includes('PASS'), 'umpire init, umpire test');
+  umpire('init');
+  const passed = umpire('test --nemesis kill --time-limit 2s --seed 1');
+  expect(passed.includes('PASS'), 'umpire init, umpire test');
   const file = join(project, 'umpire.ts');
   writeFileSync(file, readFileSync(file, 'utf8').replace('hasBug = false', 'hasBug = true'));
-  const { stdout } = spawnSync(
-    'npx',
-    [
-      'umpire',
-      'test',
-      '--time-limit',
-      '10s',
-      '--nemesis',
-      'kill-all',
-      '--world',
-      'simulation',
-      ...SEED,
-    ],
-    {
-      cwd: project,
-      encoding: 'utf8',
-    },
+  const { stdout } = tryUmpire(
+    'test --world simulation --nemesis kill --time-limit 4s --shrink-budget 0 --seed 1',
   );
   expect(
     stdout.includes('VIOLATION'),
@@ -270,23 +256,17 @@ function checkOwnModel(): void {
     join(project, 'node_modules/umpire/examples/election/model.ts'),
     join(project, 'model.ts'),
   );
-  expect(
-    run('npx', 'umpire', 'spec', 'model.ts').includes('1/1 mutants killed  pass'),
-    'umpire spec model.ts',
-  );
+  expect(umpire('spec model.ts').includes('1/1 mutants killed  pass'), 'umpire spec model.ts');
 }
 
 /** A bug of the zoo is put into a program that was built without it. */
 function catchBug(): void {
-  const { status, stdout } = spawnSync('npx', ['umpire', 'zoo', 'run', ...BUGS], {
-    cwd: project,
-    encoding: 'utf8',
-  });
+  const { status, stdout } = tryUmpire(`zoo run ${BUGS.join(' ')}`);
   expect(status === 0 && stdout.includes('3 of 3'), 'umpire zoo run', stdout);
 }
 
 async function serveStore(): Promise<void> {
-  const server = spawn('node', ['node_modules/umpire/dist/umpire.js', 'serve', '--port', '0'], {
+  const server = spawn('node', [UMPIRE, 'serve', '--port', '0'], {
     cwd: project,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
