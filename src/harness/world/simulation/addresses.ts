@@ -1,5 +1,6 @@
 /** The addresses of a simulated machine. Its listeners have numbers as keys, and other machines can dial only the positive ones. */
 import type { Machine, Socket } from './network.ts';
+import { PORTS } from './ports.ts';
 
 export interface Endpoint {
   readonly address: string;
@@ -9,7 +10,6 @@ export interface Endpoint {
 /** The addresses of a connection, by the socket that has connected. */
 export const dialled = new WeakMap<Socket, readonly [local: Endpoint, remote: Endpoint]>();
 
-const PORTS = 2 ** 16;
 const [FIRST_EPHEMERAL, LAST_EPHEMERAL] = [40_000, 60_999];
 const lastPorts = new WeakMap<Machine, number>();
 
@@ -37,10 +37,6 @@ export function keyToDial({ listeners }: Machine, { address, port }: Endpoint): 
     ? Math.trunc(key)
     : key;
 }
-
-/** Undefined for the key of another address, or of a Unix socket. */
-export const loopbackPortOf = (key: number): number | undefined =>
-  key < 0 && key > -2 * PORTS ? Math.trunc(-key) % PORTS : undefined;
 
 /** The key of a Unix socket, by the number of its file. */
 export const keyOfFile = (id: number): number => -2 * PORTS - id;

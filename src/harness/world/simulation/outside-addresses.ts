@@ -1,6 +1,6 @@
 /** Records what simulated programs have tried to reach outside the simulation. */
 import { hostPort } from '../../../base/host-port.ts';
-import { loopbackPortOf } from './addresses.ts';
+import { loopbackPortOf } from './ports.ts';
 
 export class OutsideAddresses {
   readonly #unknown = new Set<string>();
