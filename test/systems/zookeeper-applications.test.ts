@@ -19,7 +19,7 @@ describe.skipIf(!hasKazoo).each(applications)('$name', ({ name, says }) => {
   ] as const)('%s', async ([workload, code, sentence], { expect }) => {
     const folder = mkdtempSync(join(tmpdir(), 'umpire-application-'));
     const argv = ['test', fileOf(name), '--workload', workload, '--seed', '5eed'];
-    argv.push(...sized(['--time-limit', code === 0 ? '4s' : '10s'], []));
+    argv.push('--shrink-budget', '0', ...sized(['--time-limit', code === 0 ? '4s' : '10s'], []));
     const { exitCode, output } = await runDecided(folder, argv);
     expect(output, `the run stays in ${folder}`).toMatch(sentence);
     expect(exitCode).toBe(code);
