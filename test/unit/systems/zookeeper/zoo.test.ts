@@ -60,15 +60,11 @@ describe('zoo', () => {
         writeFileSync(join(cwd, `${entry.id}.${index}.ts`), patched);
       }
     }
-    const biome = join(projectRoot, 'node_modules/@biomejs/biome/bin/biome');
-    const command = [
-      biome,
-      'lint',
-      '--only=correctness/noUndeclaredVariables',
-      '--error-on-warnings',
-    ];
-    const { status, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
-    expect(status, stderr).toBe(0);
+    writeFileSync(join(cwd, '.oxlintrc.json'), '{ "env": { "builtin": true, "node": true } }');
+    const oxlint = join(projectRoot, 'node_modules/oxlint/bin/oxlint');
+    const command = [oxlint, '--allow=all', '--deny=no-undef'];
+    const { status, stdout } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
+    expect(status, stdout).toBe(0);
   });
 
   it.each(aimedEntries())('$id has a run that exists', ({ run }) => {
