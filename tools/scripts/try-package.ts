@@ -117,7 +117,7 @@ function runToPass(cwd: string, source: string, ...command: readonly string[]): 
   return stderr + stdout;
 }
 
-/** The project has no libraries for Docker, so the real servers are processes. `.ci/run` runs the same plans in containers. */
+/** The project has no libraries for Docker, so the real servers are processes. `.ci/run` runs the full job in containers. */
 function runFirstJob(): void {
   const output = runToPass(project, 'a tarball', 'run');
   const seed = `seed ${sourcesSeed()} (from the sources`;
