@@ -20,8 +20,8 @@ test('a project has the sum of its processor times, and the span of its wall tim
     { project: 'two', path: 'c', startMs: 9000, endMs: 11_000, processorMs: 1000 },
   ]);
   expect(table.slice(1).map((line) => line.trim().replace(/ +/g, ' '))).toEqual([
-    ...['8 s 5 s one', '2 s 1 s two', '10 s 6 s all projects'],
-    ...['7 s 3 s b', '4 s 2 s a', '2 s 1 s c'],
+    ...['8.0 s 5.0 s one', '2.0 s 1.0 s two', '10.0 s 6.0 s all projects'],
+    ...['7.0 s 3.0 s b', '4.0 s 2.0 s a', '2.0 s 1.0 s c'],
   ]);
 });
 
