@@ -1,5 +1,6 @@
-/** Runs one command on a stepped machine, without a workload. */
+/** Runs one command in the simulation, without a workload. Any program but Node.js gets a stepped machine. */
 import { Computer } from '../../../src/harness/world/programs/computer.ts';
+import { patchGlobals } from '../../../src/harness/world/programs/globals.ts';
 import type { ProgramExit } from '../../../src/harness/world/programs/guest.ts';
 import { hostFor } from '../../../src/harness/world/programs/program-host.ts';
 import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
@@ -10,7 +11,7 @@ export const PYTHON = process.env.UMPIRE_TEST_PYTHON ?? '/usr/bin/python3';
 /** `onLine` gets each line of output with the controls of the machine. The run ends when the program exits by itself. */
 export function runStepped(program, { seed = '1', onLine = (_line, _controls) => {} } = {}) {
   const knobs = { networkLatencyMs: [1, 2], splitPerMille: 0 };
-  const site = new Site({ seed, knobs, patch() {} });
+  const site = new Site({ seed, knobs, patch: patchGlobals });
   const lines = [];
   let exit: ProgramExit | undefined;
   const computer = new Computer(site, {

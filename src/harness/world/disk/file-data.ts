@@ -17,9 +17,15 @@ export class FileData {
   readonly #dirtyPages = new Set<number>();
   #unflushed: DataChange[] = [];
   #unflushedBytes = 0;
+  #flushedCount = 0;
 
   get sizeBytes(): number {
     return this.#sizeBytes;
+  }
+
+  /** The number of all its writes and truncations so far. */
+  get changeCount(): number {
+    return this.#flushedCount + this.#unflushed.length;
   }
 
   /** The space that the file takes: whole pages, without holes. */
@@ -74,7 +80,34 @@ export class FileData {
     this.#unflushed.push({ kind: 'truncate', sizeBytes });
   }
 
-  flush(): void {
+  /** `covered` is the `changeCount` at which the flush began. Later changes stay unflushed. */
+  flush(covered = this.changeCount): void {
+    const count = covered - this.#flushedCount;
+    if (count >= this.#unflushed.length) return this.#flushAll();
+    if (count <= 0) return;
+    const later = this.#unflushed.splice(count);
+    this.#forgetUnflushed();
+    for (const change of this.#unflushed) this.#apply(change);
+    this.#flushAll();
+    for (const change of later) this.#apply(change);
+    this.#unflushed = later;
+    for (const change of later)
+      if (change.kind === 'write') this.#unflushedBytes += change.bytes.length;
+  }
+
+  #apply(change: DataChange): void {
+    if (change.kind === 'write') this.#put(change.offset, change.bytes);
+    else this.#resize(change.sizeBytes);
+  }
+
+  /** Readers then see what the medium holds. */
+  #forgetUnflushed(): void {
+    this.#pages = new Map(this.#durablePages);
+    this.#sizeBytes = this.#durableBytes;
+  }
+
+  #flushAll(): void {
+    this.#flushedCount = this.changeCount;
     for (const number of this.#dirtyPages) {
       const page = this.#pages.get(number);
       if (page === undefined) this.#durablePages.delete(number);
@@ -88,8 +121,7 @@ export class FileData {
 
   losePower(crash: Crash): void {
     if (this.#unflushed.length === 0) return;
-    this.#pages = new Map(this.#durablePages);
-    this.#sizeBytes = this.#durableBytes;
+    this.#forgetUnflushed();
     const size = (): number => this.#sizeBytes;
     crash.applySurvivors(
       {

@@ -176,10 +176,10 @@ export class FileSystem {
     Object.assign(inode, changes, { changedMs: this.#nowMs() });
   }
 
-  /** `fsync` or `fdatasync` of a file or a directory. */
-  flush(inode: Inode): void {
+  /** `fsync` or `fdatasync` of a file or a directory. For `covered`, see `FileData.flush`. */
+  flush(inode: Inode, covered?: number): void {
     this.#refuseIf('flush');
-    if (inode.kind === 'file') inode.data.flush();
+    if (inode.kind === 'file') inode.data.flush(covered);
     this.#journal.flush(inode);
   }
 

@@ -185,9 +185,15 @@ export function writeBytes(fd: number, bytes: Uint8Array, position?: Position): 
   return sizeBytes;
 }
 
-export function flush(name: string, fd: number): void {
+/** The changes that a flush covers if it begins now. */
+export function changeCountOf(fd: number): number | undefined {
+  const inode = descriptors().get(fd)?.inode;
+  return inode?.kind === 'file' ? inode.data.changeCount : undefined;
+}
+
+export function flush(name: string, fd: number, covered?: number): void {
   const { inode, source } = descriptorOf(name, fd);
-  if (source === undefined) syscall(name, fd, () => disk().flush(inode));
+  if (source === undefined) syscall(name, fd, () => disk().flush(inode, covered));
 }
 
 export function ftruncate(fd: number, sizeBytes: number): void {

@@ -305,8 +305,8 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
     copyFile,
     stat,
   },
-  fsync: (fd: number) => flush('fsync', fd),
-  fdatasync: (fd: number) => flush('fdatasync', fd),
+  fsync: (fd: number, covered?: number) => flush('fsync', fd, covered),
+  fdatasync: (fd: number, covered?: number) => flush('fdatasync', fd, covered),
   read: (fd: number, view: ArrayBufferView, offset: number, length: number, position: Position) =>
     readBuffers(fd, [partOf(view, offset, length)], position),
   writeBuffer: (

@@ -4,7 +4,7 @@ import real from 'node:fs';
 import { join } from 'node:path';
 import { promisify, types } from 'node:util';
 import { binding, type NativeRequest } from './bindings.ts';
-import { close, constants, keepingSync, open, readBytes } from './descriptors.ts';
+import { changeCountOf, close, constants, keepingSync, open, readBytes } from './descriptors.ts';
 import { track } from './extensions.ts';
 import { fileCalls, readdir, type Steps } from './file-calls.ts';
 import { PIECE_BYTES, patchJobs } from './file-jobs.ts';
@@ -31,7 +31,8 @@ function inPool(
   done: AnyFunction,
 ): void {
   const owner = guest();
-  const steps = stepsOf(call, args);
+  const isFlush = name.endsWith('sync');
+  const steps = stepsOf(call, isFlush ? [args[0], changeCountOf(args[0] as number)] : args);
   const mayBeRefused =
     !TAKES_DESCRIPTOR.test(name) && args.some((one) => typeof one === 'string' && hostPath(one));
   const site = mayBeRefused ? callSite() : undefined;
@@ -46,7 +47,7 @@ function inPool(
     if (step.done !== true) return owner.later(advance);
     return step.value === undefined ? done(null) : done(null, step.value);
   };
-  owner.later(advance, name.endsWith('sync') ? FLUSH_US : undefined);
+  owner.later(advance, isFlush ? FLUSH_US : undefined);
 }
 
 /** The native layer checks these arguments itself. It is asked with no file. */

@@ -206,6 +206,8 @@ struct __attribute__((aligned(1 << 16))) shared {
   bool isUndisturbed;
   /* The running thread waits for the user, so no time limit applies. */
   bool isAtTerminal;
+  /* Counts the entries of the undo logs. */
+  uint64_t changes;
   /* The machine halts after so many further changes of its disk. With 0 they are not counted. */
   int changesLeft;
   bool isHalted;

@@ -49,7 +49,7 @@ static long doCloseRange(unsigned first, unsigned last, int flags) {
 static long doTruncate(const char *path, off_t size) {
   long fd = doOpen(AT_FDCWD, path, O_WRONLY | O_CLOEXEC, 0);
   if (fd < 0) return fd;
-  long result = resize(SYS_ftruncate, WORDS(fd, size));
+  long result = doFtruncate(fd, size);
   sys(SYS_close, fd);
   return result;
 }
@@ -95,13 +95,14 @@ static long performOnDescriptor(long number, union word *words) {
     case SYS_write: return doWrite(N(0), ONE_PART(1), 1, -1);
     case SYS_writev: return doWrite(N(0), P(1), N(2), -1);
     case SYS_pwrite64: return doWrite(N(0), ONE_PART(1), 1, N(3));
-    case SYS_pwritev:
-    case SYS_pwritev2: return doWrite(N(0), P(1), N(2), N(3));
+    case SYS_pwritev: return doWrite(N(0), P(1), N(2), N(3));
+    case SYS_pwritev2: return doPwritev2(N(0), P(1), N(2), N(3), N(5));
     case SYS_sendfile: return doSendfile(N(0), N(1), P(2), N(3));
     case SYS_fsync:
     case SYS_fdatasync: return doFsync(N(0));
-    case SYS_ftruncate:
-    case SYS_fallocate: return resize(number, words);
+    case SYS_msync: return doMsync(N(0), N(1), N(2));
+    case SYS_ftruncate: return doFtruncate(N(0), N(1));
+    case SYS_fallocate: return doFallocate(N(0), N(1), N(2), N(3));
     case SYS_fstat: return doStat(N(0), "", P(1), AT_EMPTY_PATH);
     case SYS_getdents64: return doGetdents(N(0), P(1), N(2));
     case SYS_fchmod:
@@ -187,7 +188,7 @@ static long performOnMachine(long number, union word *words) {
     case SYS_getrandom: return doGetrandom(P(0), N(1));
     case SYS_pread64: return doPread(N(0), ONE_PART(1), 1, N(3));
     case SYS_preadv: return doPread(N(0), P(1), N(2), N(3));
-    case SYS_preadv2: return N(3) == -1 ? doRead(N(0), P(1), N(2)) : doPread(N(0), P(1), N(2), N(3));
+    case SYS_preadv2: return doPreadv2(N(0), P(1), N(2), N(3), N(5));
     case SYS_uname: return doUname(P(0));
     case SYS_sysinfo: return doSysinfo(P(0));
     case SYS_sched_getaffinity: return doGetaffinity(N(1), P(2));

@@ -1,13 +1,23 @@
 /*
- * Writes and flushes. Each file has an undo log, from which server-disk.ts restores its flushed bytes. The log has the size at the last
- * flush, and the bytes that each later write has replaced.
+ * Writes and flushes. Each file has an undo log of its unflushed changes, which undo-log.ts reads from its end. So each entry follows
+ * the bytes that its change has replaced.
  */
 #include "library.h"
+#include <linux/falloc.h>
 
-/* A negative size says that `offset` is the flushed size of the file. */
+/* A kernel writes dirty data back when there is too much of it. file-data.ts has the same limit. */
+enum { MOST_UNFLUSHED_BYTES = 64 << 20 };
+enum { WRITTEN, RESIZED, FLUSHED };
+
 struct undo {
-  double offset;
-  double size;
+  double kind;
+  /* Counts the changes of the whole disk. A flush covers the entries up to its ticket. */
+  double ticket;
+  /* The range that has changed, and the size of the file before that. */
+  double from;
+  double end;
+  double fileSize;
+  double replacedSize;
 };
 
 bool isOnDisk(const struct stat *file) {
@@ -21,102 +31,143 @@ void countChange(void) {
   halt();
 }
 
-/* Returns -1 for a file without a name, which no crash leaves behind. */
-static int openUndo(const struct stat *file) {
-  if (file->st_nlink == 0) return -1;
+static int openUndo(ino_t inode) {
   char path[64];
-  snprintf(path, sizeof path, OWN "/undo/%lu", (unsigned long)file->st_ino);
-  int log = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  snprintf(path, sizeof path, OWN "/undo/%lu", (unsigned long)inode);
+  int log = sys(SYS_openat, AT_FDCWD, path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (log < 0) refuse("has no memory or descriptor left for its disk");
   return log;
 }
 
-static void addUndo(int log, struct undo entry, void *bytes) {
-  struct iovec parts[] = { { &entry, sizeof entry }, { bytes, bytes ? entry.size : 0 } };
-  if (sys(SYS_writev, log, parts, 2) < (long)(parts[0].iov_len + parts[1].iov_len)) refuse("has no memory left for its disk");
+static void append(int log, const void *bytes, size_t size) {
+  if (sys(SYS_write, log, bytes, size) < (long)size) refuse("has no memory left for its disk");
 }
 
-/* From now on the file counts as flushed. */
-static void resetUndo(int log, int fd) {
-  struct stat file;
-  if (sys(SYS_fstat, fd, &file) != 0 || sys(SYS_ftruncate, log, 0) != 0) refuse("cannot flush a file");
-  addUndo(log, (struct undo){ file.st_size, -1 }, NULL);
+static void pathOfDescriptor(char *path, int fd) {
+  sprintf(path, "/proc/self/fd/%d", fd);
 }
 
-/* Other threads run while one waits for its flush. */
-long doFsync(int fd) {
-  struct stat file;
-  if (sys(SYS_fstat, fd, &file) != 0) return -EBADF;
-  if (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode)) return -EINVAL;
-  int log = isOnDisk(&file) ? openUndo(&file) : -1;
-  if (log < 0 && file.st_dev == shared->disk) flushNames();
-  if (log < 0) return 0;
-  bool hasChanges = sys(SYS_lseek, log, 0, SEEK_END) > (long)sizeof(struct undo);
+/* The descriptor may be open only for writing. */
+static void copyBytes(int log, int fd, off_t from, off_t end) {
+  static char bytes[1 << 20];
+  char path[32];
+  pathOfDescriptor(path, fd);
+  bool isReadable = (sys(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_WRONLY;
+  int source = isReadable ? fd : sys(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
+  while (from < end) {
+    long size = sys(SYS_pread64, source, bytes, end - from < (off_t)sizeof bytes ? (size_t)(end - from) : sizeof bytes, from);
+    if (size <= 0) refuse("overwrites a file that it may not read");
+    append(log, bytes, size);
+    from += size;
+  }
+  if (!isReadable) sys(SYS_close, source);
+}
+
+/* Call it before the change. The entry does no harm if the change then fails. */
+static void logChange(int kind, int fd, const struct stat *file, off_t from, off_t end) {
+  off_t replacedEnd = end < file->st_size ? end : file->st_size;
+  off_t replacedSize = from < replacedEnd ? replacedEnd - from : 0;
+  int log = openUndo(file->st_ino);
+  if (replacedSize > 0 && sys(SYS_lseek, log, 0, SEEK_END) + replacedSize > MOST_UNFLUSHED_BYTES) {
+    sys(SYS_ftruncate, log, 0);
+  } else {
+    if (replacedSize > 0) copyBytes(log, fd, from, replacedEnd);
+    struct undo entry = { kind, ++shared->changes, from, end, file->st_size, replacedSize };
+    append(log, &entry, sizeof entry);
+  }
+  sys(SYS_close, log);
+}
+
+/* Returns false if the log is empty. */
+static bool readLast(int log, struct undo *entry) {
+  long size = sys(SYS_lseek, log, 0, SEEK_END);
+  return size > 0 && sys(SYS_pread64, log, entry, sizeof *entry, size - sizeof *entry) > 0;
+}
+
+/* Other threads run while one waits for its flush. The flush does not cover what they write meanwhile. */
+static void flushFile(ino_t inode) {
+  struct undo flush = { .kind = FLUSHED, .ticket = shared->changes };
+  struct undo last;
+  int log = openUndo(inode);
+  bool hasChanges = readLast(log, &last);
   /* The descriptor must not stay open while other threads run, because it would change the numbers that they get. */
   sys(SYS_close, log);
   if (hasChanges) sleepFor(randomMagnitude(125, 5));
   flushNames();
-  log = openUndo(&file);
-  resetUndo(log, fd);
+  log = openUndo(inode);
+  /* The entry of another flush hides whether a write lies before it. */
+  if (readLast(log, &last) && (last.kind == FLUSHED ? shared->changes : last.ticket) > flush.ticket) append(log, &flush, sizeof flush);
+  else sys(SYS_ftruncate, log, 0);
   sys(SYS_close, log);
   countChange();
+}
+
+long doFsync(int fd) {
+  struct stat file;
+  if (sys(SYS_fstat, fd, &file) != 0) return -EBADF;
+  if (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode)) return -EINVAL;
+  if (isOnDisk(&file)) flushFile(file.st_ino);
+  else if (file.st_dev == shared->disk) flushNames();
   return 0;
 }
 
-/* A new size is durable at once. So a power loss after a rewrite without a flush can leave the file empty. */
-void noteResized(int fd) {
-  struct stat file;
-  if (sys(SYS_fstat, fd, &file) != 0 || !isOnDisk(&file)) return;
-  markChanged(fd, NULL, true);
-  int log = openUndo(&file);
-  if (log < 0) return;
-  resetUndo(log, fd);
-  sys(SYS_close, log);
-  countChange();
+/* Only MS_SYNC flushes. The range may have several mappings. */
+long doMsync(uintptr_t address, size_t size, int flags) {
+  long result = sys(SYS_msync, address, size, flags);
+  if (result != 0 || !(flags & MS_SYNC)) return result;
+  for (uintptr_t end = address + size; address < end;) {
+    struct mapping mapping = mappingAt(address);
+    if (mapping.isShared && mapping.device == shared->disk) flushFile(mapping.inode);
+    address = mapping.end;
+  }
+  return 0;
 }
 
-/* `ftruncate` or `fallocate` */
-long resize(long number, union word *words) {
-  long result = callAt(GATE, number, &words->number);
-  if (result == 0) noteResized(words[0].number);
+static long noteChanged(int fd, long result) {
+  if (result < 0) return result;
+  markChanged(fd, NULL, true);
+  countChange();
   return result;
 }
 
-/* Logs the bytes that a write is about to replace, as far as the file has any. */
-static void keepReplaced(int log, int readable, off_t from, off_t end) {
-  static char old[1 << 20];
-  long size;
-  do {
-    size = from < end ? sys(SYS_pread64, readable, old, end - from < (off_t)sizeof old ? (size_t)(end - from) : sizeof old, from) : 0;
-    addUndo(log, (struct undo){ from, size < 0 ? 0 : size }, old);
-    from += size;
-  } while (size > 0 && from < end);
+long doFtruncate(int fd, off_t size) {
+  struct stat file;
+  if (sys(SYS_fstat, fd, &file) != 0 || !isOnDisk(&file)) return sys(SYS_ftruncate, fd, size);
+  if (size >= 0 && size != file.st_size) logChange(RESIZED, fd, &file, size, file.st_size);
+  return noteChanged(fd, sys(SYS_ftruncate, fd, size));
 }
 
-static int reopenForReading(int fd) {
+/* For O_TRUNC, which also empties a file that is opened only for reading. */
+long emptyOpened(int fd) {
+  struct stat file;
+  if (sys(SYS_fstat, fd, &file) != 0) return -EBADF;
+  if (!S_ISREG(file.st_mode)) return S_ISDIR(file.st_mode) ? -EISDIR : 0;
   char path[32];
-  snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-  return sys(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
+  pathOfDescriptor(path, fd);
+  if (isOnDisk(&file) && file.st_size > 0) logChange(RESIZED, fd, &file, 0, file.st_size);
+  long result = file.st_size > 0 ? sys(SYS_truncate, path, 0) : 0;
+  return isOnDisk(&file) ? noteChanged(fd, result) : result;
 }
 
-static void logWrite(int fd, int flags, const struct stat *file, off_t from, size_t size) {
-  int log = openUndo(file);
-  if (log < 0) return;
-  off_t end = from + (off_t)size < file->st_size ? from + (off_t)size : file->st_size;
-  int readable = from < end && (flags & O_ACCMODE) == O_WRONLY ? reopenForReading(fd) : fd;
-  keepReplaced(log, readable, from, end);
-  if (readable != fd) sys(SYS_close, readable);
-  sys(SYS_close, log);
+/* The kernel refuses all other modes on a disk in memory. */
+long doFallocate(int fd, int mode, off_t from, off_t size) {
+  struct stat file;
+  if (sys(SYS_fstat, fd, &file) != 0 || !isOnDisk(&file) || from < 0 || size <= 0) return sys(SYS_fallocate, fd, mode, from, size);
+  if (mode & FALLOC_FL_PUNCH_HOLE) logChange(WRITTEN, fd, &file, from, from + size);
+  else if (mode == 0 && from + size > file.st_size) logChange(RESIZED, fd, &file, from + size, file.st_size);
+  return noteChanged(fd, sys(SYS_fallocate, fd, mode, from, size));
 }
 
-long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int count, off_t offset) {
+/* `options` are the flags of `pwritev2`. */
+long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int count, off_t offset, int options) {
   int flags = sys(SYS_fcntl, fd, F_GETFL);
-  off_t from = flags & O_APPEND ? file->st_size : offset < 0 ? sys(SYS_lseek, fd, 0, SEEK_CUR) : offset;
-  logWrite(fd, flags, file, from, sizeOf(parts, count));
-  long written = offset < 0 ? sys(SYS_writev, fd, parts, count) : sys(SYS_pwritev, fd, parts, count, offset);
-  if (written <= 0) return written;
-  markChanged(fd, NULL, true);
-  countChange();
-  if (flags & O_DSYNC) doFsync(fd);
+  if (flags & O_PATH || (flags & O_ACCMODE) == O_RDONLY) return -EBADF;
+  bool appends = flags & O_APPEND || options & RWF_APPEND;
+  off_t from = appends ? file->st_size : offset < 0 ? sys(SYS_lseek, fd, 0, SEEK_CUR) : offset;
+  size_t size = sizeOf(parts, count);
+  if (size == 0) return 0;
+  logChange(WRITTEN, fd, file, from, from + size);
+  long written = noteChanged(fd, sys(SYS_pwritev2, fd, parts, count, offset, 0, options & RWF_APPEND));
+  if (written > 0 && (flags & O_DSYNC || options & (RWF_DSYNC | RWF_SYNC))) flushFile(file->st_ino);
   return written;
 }

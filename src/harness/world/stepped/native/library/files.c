@@ -103,17 +103,20 @@ long doOpen(int folder, const char *path, int flags, int mode) {
   path = pathInRun(path);
   bool isNew = flags & O_CREAT && sys(SYS_faccessat, folder, path, F_OK) != 0;
   if (isNew) beginNameChange(folder, path);
-  long fd = sys(SYS_openat, folder, path, flags, mode);
+  /* The undo log needs the bytes that O_TRUNC removes. */
+  long fd = sys(SYS_openat, folder, path, flags & ~O_TRUNC, mode);
   if (isNew) endNameChange(fd >= 0, 0, NULL);
   if (fd == -ENOENT && startsWith(path, DERIVED)) {
     askFor(path + strlen(DERIVED) - 1);
-    fd = sys(SYS_openat, folder, path, flags, mode);
+    fd = sys(SYS_openat, folder, path, flags & ~O_TRUNC, mode);
   }
   if (fd == -EROFS) refuseWrite(path);
-  if (fd < 0 || !(isNew || flags & O_TRUNC)) return fd;
+  if (fd < 0 || !(isNew || (flags & O_TRUNC && !(flags & O_PATH)))) return fd;
   if (isNew) markFolderOf(folder, path);
-  noteResized(fd);
-  return fd;
+  long result = emptyOpened(fd);
+  if (result == -EROFS) refuseWrite(path);
+  if (result != 0) sys(SYS_close, fd);
+  return result == 0 ? fd : result;
 }
 
 /* A call that creates, replaces or removes the name `path`. */

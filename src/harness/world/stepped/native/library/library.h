@@ -151,6 +151,8 @@ size_t sizeOf(const struct iovec *parts, size_t count);
 long doRead(int fd, const struct iovec *parts, int count);
 long doPread(int fd, const struct iovec *parts, int count, off_t offset);
 long doWrite(int fd, const struct iovec *parts, int count, off_t offset);
+long doPreadv2(int fd, const struct iovec *parts, int count, off_t offset, int options);
+long doPwritev2(int fd, const struct iovec *parts, int count, off_t offset, int options);
 long doRecvmsg(int fd, struct msghdr *message, int flags);
 long doRecvfrom(int fd, struct iovec part, int flags, void *from, socklen_t *fromSize);
 long doSendmsg(int fd, const struct msghdr *message, int flags);
@@ -198,10 +200,22 @@ long doGetdents(int fd, char *bytes, size_t room);
 /* disk.c */
 bool isOnDisk(const struct stat *file);
 void countChange(void);
-void noteResized(int fd);
-long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int count, off_t offset);
 long doFsync(int fd);
-long resize(long number, union word *words);
+long doMsync(uintptr_t address, size_t size, int flags);
+long doFtruncate(int fd, off_t size);
+long emptyOpened(int fd);
+long doFallocate(int fd, int mode, off_t from, off_t size);
+long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int count, off_t offset, int options);
+
+/* mappings.c */
+struct mapping {
+  uintptr_t start;
+  uintptr_t end;
+  bool isShared;
+  dev_t device;
+  ino_t inode;
+};
+struct mapping mappingAt(uintptr_t address);
 
 /* name-journal.c */
 void flushNames(void);

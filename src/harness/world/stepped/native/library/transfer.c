@@ -148,13 +148,25 @@ static long writeToPipe(int fd, const struct iovec *parts, int count) {
   return size;
 }
 
-/* The offset -1 means the position of the descriptor. */
+/* RWF_HIPRI is only a hint. */
+long doPreadv2(int fd, const struct iovec *parts, int count, off_t offset, int options) {
+  if (options & ~RWF_HIPRI) refuse("calls preadv2 with the flags %#x", options);
+  return offset == -1 ? doRead(fd, parts, count) : doPread(fd, parts, count, offset);
+}
+
 long doWrite(int fd, const struct iovec *parts, int count, off_t offset) {
+  return doPwritev2(fd, parts, count, offset, 0);
+}
+
+/* The offset -1 means the position of the descriptor. */
+long doPwritev2(int fd, const struct iovec *parts, int count, off_t offset, int options) {
+  if (options & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND)) refuse("calls pwritev2 with the flags %#x", options);
+  if (offset < -1) return -EINVAL;
   if (fd == TERMINAL_OUT_FD) return useTerminal(fd, parts, count);
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
-  if (isOnDisk(&file)) return writeToDisk(fd, &file, parts, count, offset);
-  if (offset >= 0) return sys(SYS_pwritev, fd, parts, count, offset);
+  if (isOnDisk(&file)) return writeToDisk(fd, &file, parts, count, offset, options);
+  if (offset >= 0 || S_ISREG(file.st_mode)) return sys(SYS_pwritev2, fd, parts, count, offset, 0, options & RWF_APPEND);
   if (S_ISSOCK(file.st_mode)) return doSendmsg(fd, &(struct msghdr){ .msg_iov = (void *)parts, .msg_iovlen = count }, 0);
   bool mayBlock = S_ISFIFO(file.st_mode) && (sys(SYS_fcntl, fd, F_GETFL) & (O_NONBLOCK | O_ACCMODE)) == O_WRONLY;
   return mayBlock ? writeToPipe(fd, parts, count) : sys(SYS_writev, fd, parts, count);

@@ -16,7 +16,7 @@ const char *loaderPath;
 static const int HARMLESS[] = {
   /* Memory */
   SYS_mmap, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_brk, SYS_madvise, SYS_mincore, SYS_membarrier, SYS_memfd_create,
-  SYS_mlock, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_msync, SYS_shmget, SYS_shmat, SYS_shmctl, SYS_shmdt,
+  SYS_mlock, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_shmget, SYS_shmat, SYS_shmctl, SYS_shmdt,
   /* The process itself */
   SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack, SYS_exit_group, SYS_set_robust_list, SYS_set_tid_address, SYS_rseq,
   SYS_getpid, SYS_gettid, SYS_getppid, SYS_getpgid, SYS_setpgid, SYS_getsid, SYS_setsid, SYS_pidfd_open, SYS_prctl, SYS_capget,
