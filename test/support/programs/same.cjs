@@ -130,6 +130,22 @@ module.exports = {
     for (const id of [1, 2]) storage.run(id, () => setTimeout(() => log(storage.getStore())));
   },
   random: () => log(crypto.randomUUID()[14], crypto.randomInt(5, 6), crypto.randomBytes(3).length),
+  timedUuid() {
+    const id = crypto.randomUUIDv7();
+    const ageMs = Date.now() - Number.parseInt(id.replace('-', '').slice(0, 12), 16);
+    log(/^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/.test(id), ageMs < 60_000);
+  },
+  envFile() {
+    fs.writeFileSync('.env', 'KEPT=new\nQUOTED="a b" # comment');
+    process.env.KEPT = 'old';
+    process.loadEnvFile();
+    log(process.env.KEPT, process.env.QUOTED);
+    try {
+      process.loadEnvFile('missing');
+    } catch (error) {
+      log(error.message);
+    }
+  },
   derivedKey: () => crypto.pbkdf2('a', 'b', 2, 8, 'sha1', log),
   digest: () => globalThis.crypto.subtle.digest('SHA-256', Buffer.from('a')).then(log),
   badGzip: () => zlib.gunzip(Buffer.from('no gzip'), logCode),

@@ -30,6 +30,12 @@ export const randomUUID = (): string =>
     .toString('hex')
     .replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
 
+/** It begins with the 48 bits of the time in milliseconds. */
+function randomUUIDv7(): string {
+  const time = Date.now().toString(16).padStart(12, '0');
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
+}
+
 const withOptionalCallback =
   (work: AnyFunction): AnyFunction =>
   (...args) =>
@@ -56,6 +62,7 @@ export function crypto(): object {
     ...Object.fromEntries(members),
     ...webcrypto(),
     webcrypto: webcrypto(),
+    randomUUIDv7,
     randomBytes,
     ...{ pseudoRandomBytes: randomBytes, prng: randomBytes, rng: randomBytes },
     randomFillSync: fill,

@@ -2,11 +2,11 @@
 
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
-import { realpathSync, statSync } from 'node:fs';
+import { type PathLike, readFileSync, realpathSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import real from 'node:process';
 import { Readable, Writable } from 'node:stream';
-import { types } from 'node:util';
+import { parseEnv, types } from 'node:util';
 import { SINK, type Sink } from '../../../assertions/sink.ts';
 import { settings } from './file-paths.ts';
 import { ENDED, guest, perGuest, refuse } from './guest.ts';
@@ -87,6 +87,13 @@ export const environment = perGuest((owner): object => {
   });
 });
 
+/** As in Node.js, a variable that is already set keeps its value. */
+function loadEnvFile(path?: PathLike): void {
+  const variables = environment();
+  for (const [name, value] of Object.entries(parseEnv(readFileSync(path ?? '.env', 'utf8'))))
+    variables[name] ??= value;
+}
+
 export const processObject = perGuest((owner) => {
   const { version, versions, release, features, config, arch, execPath } = real;
   const runs = (id: number): boolean => owner.options.processes().some((one) => one.pid === id);
@@ -111,6 +118,7 @@ export const processObject = perGuest((owner) => {
     stderr: output(2),
     cwd: () => settings().cwd,
     chdir,
+    loadEnvFile,
     umask,
     exitCode: owner.events.exitCode,
     domain: null,
