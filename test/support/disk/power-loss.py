@@ -59,5 +59,6 @@ if done < rounds:
         flush_folder()
         for step in steps:
             fd = take(path, fd, *step)
+        os.close(fd)
     print('written')
     time.sleep(60)
