@@ -20,7 +20,7 @@ test('sockets, children, signals and files give what a real kernel gives', async
   const real = execFileSync(PYTHON, ['-B', CALLS], { cwd: newFolder(), encoding: 'utf8' });
   const { lines, exit, failure } = await runStepped({ command: [PYTHON, CALLS] });
   expect([failure, exit?.code, lines]).toEqual([undefined, 0, real.trimEnd().split('\n')]);
-  expect(lines.at(-1)).toBe('cases 28');
+  expect(lines.at(-1)).toBe('cases 29');
 });
 
 test('a seed decides all values, whatever is in the caches of Python', async () => {
@@ -122,6 +122,7 @@ test.each([
     '__import__("ctypes").CDLL("libm.so.6", os.RTLD_DEEPBIND)',
     'loads libm.so.6 with RTLD_DEEPBIND',
   ],
+  ['os.pwritev(1, [b"x"], 0, os.RWF_NOWAIT)', 'calls pwritev2 with the flags 0x8'],
   ['os.openpty()', 'opens the device /dev/ptmx'],
   ['socket.getaddrinfo("bank.example", 80)', 'looks up bank.example, a host outside'],
   ['socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 9))', 'sends a UDP datagram'],
@@ -130,6 +131,15 @@ test.each([
   const source = `import os, socket, sys\ntry: ${statement}\nexcept BaseException: pass`;
   const { failure, exit } = await runPython(source);
   expect([exit, failure]).toEqual([undefined, expect.stringContaining(`node 1 ${sentence}`)]);
+});
+
+test('a thread that overfills the outbox ends the run', async () => {
+  const source = `import socket
+server = socket.create_server(('127.0.0.1', 0))
+client = socket.create_connection(server.getsockname())
+for _ in range(100_000):
+    client.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)`;
+  expect((await runPython(source)).failure).toContain('makes too many calls on its sockets');
 });
 
 test('a UDP socket that is connected to itself gets its datagrams, as in PostgreSQL 14', async () => {
@@ -246,6 +256,35 @@ else:
   const left = new Set();
   for (const seed of seeds(8)) left.add((await runPython(source, { seed, onLine })).lines[1]);
   expect([...left].sort()).toEqual(expected);
+});
+
+test.each([
+  ['losePower', false],
+  ['kill', true],
+])('after %s, the monotonic clock goes on: %s', async (fault, goesOn) => {
+  const source = `import os, time
+is_first = not os.listdir('data')
+os.fsync(os.open('data/file', os.O_CREAT))
+time.sleep(600 * is_first)
+print(round(time.monotonic()))
+time.sleep(is_first)`;
+  let faults = 1;
+  const onLine = (_, { host, restart }) => faults-- > 0 && host[fault](restart);
+  const [before, after] = (await runPython(source, { onLine })).lines.map(Number);
+  expect([before, after]).toEqual([1600, goesOn ? 1600 : 1000]);
+});
+
+test('a file that cannot be written keeps its mode and its time in a power loss', async () => {
+  const source = `import os, time
+if not os.listdir('data'):
+    os.write(os.open('data/file', os.O_CREAT | os.O_WRONLY, 0o444), b'x')
+    os.fsync(os.open('data', os.O_RDONLY))
+    print('written')
+    time.sleep(60)
+status = os.stat('data/file')
+print(oct(status.st_mode & 0o777), round(time.time() - status.st_mtime))`;
+  const onLine = (line, { host, restart }) => line === 'written' && host.losePower(restart);
+  expect((await runPython(source, { onLine })).lines).toEqual(['written', '0o444 0']);
 });
 
 test('a kill can fall between two changes of a file', async () => {

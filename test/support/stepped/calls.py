@@ -65,6 +65,15 @@ def half_close():
     return question, client.makefile('rb').read(), outcome(client.send, b'x')
 
 
+def bytes_after_shutdown():
+    client, server = connected()
+    client.shutdown(socket.SHUT_RD)
+    server.send(b'late')
+    time.sleep(0.05)
+    client.send(b'reply')
+    return server.recv(9)
+
+
 def reset():
     client, server = connected()
     server.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
@@ -265,9 +274,10 @@ def random_device():
 
 
 CASES = [
-    addresses, refused, port_in_use, unconnected, half_close, reset, close_with_unread_bytes, write_after_close, timeouts, options,
-    large_transfer, file_to_socket, unix_socket, names, registered_while_waiting, event_loop, child_programs, child_timeout, pools,
-    signals, restarted_call, broken_pipe, file_locks, file_times, large_folder, databases, spinning, random_device,
+    addresses, refused, port_in_use, unconnected, half_close, bytes_after_shutdown, reset, close_with_unread_bytes, write_after_close,
+    timeouts, options, large_transfer, file_to_socket, unix_socket, names, registered_while_waiting, event_loop, child_programs,
+    child_timeout, pools, signals, restarted_call, broken_pipe, file_locks, file_times, large_folder, databases, spinning,
+    random_device,
 ]
 
 if __name__ == '__main__':

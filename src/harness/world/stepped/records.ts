@@ -1,12 +1,13 @@
 /** The records that the harness and a scheduler exchange. native/shared.h has the other end. */
 
-/** In the order of shared.h. */
 const KINDS = [
+  // From the harness.
   'step',
   'until',
   'start',
   'signal',
   'signal-all',
+  'power-off',
   'prepare',
   'open',
   'connected',
@@ -14,10 +15,12 @@ const KINDS = [
   'set-clock',
   'count-changes',
   'provided',
+  // In both directions.
   'data',
   'shut',
   'close',
   'clock',
+  // To the harness.
   'taken',
   'room',
   'keep-idle',
@@ -36,6 +39,9 @@ const KINDS = [
   'ahead',
   'idle',
 ] as const;
+
+/** The option of the compiler that defines them for shared.h. */
+export const KINDS_MACRO = `-DKINDS=${KINDS.join().toUpperCase().replaceAll('-', '_')}`;
 
 export interface StepRecord {
   readonly kind: (typeof KINDS)[number];

@@ -153,10 +153,11 @@ export class SteppedMachine {
     this.#order({ kind: 'signal-all', value: constants.signals[signal] });
   }
 
-  /** Kills the program. Its unflushed writes may be lost. */
+  /** Kills the program. Its unflushed writes may be lost, and the monotonic clock begins again at the next start. */
   losePower(done: () => void): void {
     this.kill(() => {
       this.disk.losePower(this.#prng);
+      this.#order({ kind: 'power-off' });
       done();
     });
   }

@@ -7,6 +7,7 @@ import process from 'node:process';
 import { projectRoot } from '../../../build/installation.ts';
 import { installAdvice } from '../../support/install-advice.ts';
 import { keptFile } from '../../support/kept-files.ts';
+import { KINDS_MACRO } from './records.ts';
 
 export interface StepperTools {
   readonly scheduler: string;
@@ -40,7 +41,12 @@ const clockSources = (name: keyof StepperTools): string[] => [`${name}.c`, 'time
 export function buildOf(name: keyof StepperTools): string[] {
   if (isClock(name)) return [...FLAGS, ...SHARED, ...clockSources(name), '-ldl'];
   const sources = sourcesIn(name).filter((file) => file.endsWith('.c'));
-  return [...FLAGS, ...sources, ...(name === 'library' ? [...SHARED, ...FIRST, '-ldl'] : [])];
+  return [
+    ...FLAGS,
+    KINDS_MACRO,
+    ...sources,
+    ...(name === 'library' ? [...SHARED, ...FIRST, '-ldl'] : []),
+  ];
 }
 
 const compilerName = (): string => process.env.CC || 'cc';

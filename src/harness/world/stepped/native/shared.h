@@ -56,44 +56,8 @@ enum {
   LAST_OWN_FD = TERMINAL_OUT_FD,
 };
 
-enum kind {
-  /* From the harness. */
-  STEP,
-  UNTIL,
-  START,
-  SIGNAL,
-  SIGNAL_ALL,
-  PREPARE,
-  OPEN,
-  CONNECTED,
-  CREDIT,
-  SET_CLOCK,
-  COUNT_CHANGES,
-  PROVIDED,
-  /* In both directions. */
-  DATA,
-  SHUT,
-  CLOSE,
-  CLOCK,
-  /* To the harness. */
-  TAKEN,
-  ROOM,
-  KEEP_IDLE,
-  KEEP_INTERVAL,
-  KEEP_COUNT,
-  USER_TIMEOUT,
-  CONNECT,
-  LISTEN,
-  UNLISTEN,
-  NEED,
-  HALTED,
-  LOG,
-  ENDED,
-  UNKNOWN_CALL,
-  FAILED,
-  AHEAD,
-  IDLE,
-};
+/* records.ts lists them, and the compiler gets that list as a macro. */
+enum kind { KINDS };
 
 /* `size` bytes follow. `id` is that of a socket. */
 struct record {
@@ -257,11 +221,20 @@ static inline int64_t wallUsAt(int64_t trueUs) {
   return trueUs + (int64_t)skew.offsetUs + (int64_t)((trueUs - skew.sinceUs) * skew.drift);
 }
 
-static inline void emit(enum kind kind, int id, double value, const void *bytes, size_t size) {
+static inline void appendRecord(enum kind kind, int id, double value, const void *bytes, size_t size) {
   struct record head = { kind, id, size, value };
   char *end = mempcpy(shared->outbox + shared->outBytes, &head, sizeof head);
   if (size > 0) memcpy(end, bytes, size);
   shared->outBytes += sizeof head + size;
+}
+
+/* Only the scheduler can empty the outbox. If a thread fills it, a record that ends the run takes the place of the others. */
+static inline void emit(enum kind kind, int id, double value, const void *bytes, size_t size) {
+  static const char FULL[] = "makes too many calls on its sockets without waiting";
+  size_t limit = OUTBOX_BYTES - sizeof(struct record) - sizeof FULL;
+  if (shared->outBytes + sizeof(struct record) + size <= limit) return appendRecord(kind, id, value, bytes, size);
+  if (shared->outBytes > limit) return;
+  appendRecord(FAILED, 0, 0, FULL, sizeof FULL - 1);
 }
 
 /* Gives a process the turn, so that it takes a signal. After its main thread, the scheduler wakes the other threads. */

@@ -189,6 +189,8 @@ static void establish(int id, int64_t credit) {
 static void giveBytes(int id, const char *bytes, size_t size) {
   struct connection *one = &connections[id];
   ssize_t taken = send(one->fd, bytes, size, MSG_NOSIGNAL);
+  /* After SHUT_RD, TCP still accepts bytes, but a Unix socket never will. */
+  if (taken < 0 && errno == EPIPE) taken = size;
   emit(TAKEN, id, taken < 0 ? 0 : taken, NULL, 0);
   one->isFull = taken < (ssize_t)size;
   if (one->isFull) watch(id, EPOLL_CTL_MOD);

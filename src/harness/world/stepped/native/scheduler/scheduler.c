@@ -34,9 +34,13 @@ static void flush(void) {
   takenBytes = SIZE_MAX;
 }
 
+static void makeRoom(void) {
+  if (memory.outBytes > OUTBOX_BYTES / 2) flush();
+}
+
 void pass(enum kind kind, int id, const char *bytes, size_t size) {
   emit(kind, id, 0, bytes, size);
-  if (memory.outBytes > OUTBOX_BYTES / 2) flush();
+  makeRoom();
 }
 
 static void passLog(void) {
@@ -148,7 +152,9 @@ static void giveTurn(struct slot *one) {
     EACH_SLOT(other) other->isDue |= other->pid == one->pid;
   }
   one->isDue = one->hasSignal = false;
-  if (runThread(one)) {
+  bool isAlive = runThread(one);
+  makeRoom();
+  if (isAlive) {
     if (one->isEnding) endThread(one);
   } else if (one->pid == memory.slots[0].pid) {
     return endMachine();
@@ -308,6 +314,9 @@ static void serveOrder(struct record order, char *bytes) {
     case SIGNAL_ALL:
       kill(-1, order.value);
       EACH_SLOT(one) noteSignal(one->pid);
+      return;
+    case POWER_OFF:
+      memory.bootUs = 0;
       return;
     case PREPARE:
       memory.isUndisturbed = order.value != 0;
