@@ -22,7 +22,9 @@ const wallMs = (files: readonly Times[]): number =>
 
 function row(name: string, files: readonly Times[]): string {
   const processorMs = files.reduce((sum, file) => sum + file.processorMs, 0);
-  const cells = [wallMs(files), processorMs].map((ms) => `${(ms / 1000).toFixed(1)} s`.padStart(10));
+  const cells = [wallMs(files), processorMs].map((ms) =>
+    `${(ms / 1000).toFixed(1)} s`.padStart(10),
+  );
   return `${cells.join('')}  ${name}`;
 }
 

@@ -89,7 +89,7 @@ export const environment = perGuest((owner): object => {
 
 /** As in Node.js, a variable that is already set keeps its value. */
 function loadEnvFile(path?: PathLike): void {
-  const variables = environment();
+  const variables = environment() as NodeJS.ProcessEnv;
   for (const [name, value] of Object.entries(parseEnv(readFileSync(path ?? '.env', 'utf8'))))
     variables[name] ??= value;
 }
