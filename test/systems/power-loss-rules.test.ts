@@ -67,8 +67,13 @@ describe.for([
     expect(rounds).toHaveLength(ROUNDS);
   });
 
-  test.skipIf(isSkipped).each(cases)('$title leaves $left', (one) => {
-    const left = rounds.flatMap((contents) => contents.filter((_, index) => files[index] === one));
-    expect([...new Set(left)].sort()).toEqual(one.left);
-  });
+  test.skipIf(isSkipped).each(cases)(
+    '$title leaves all possible contents, and no others',
+    (one) => {
+      const left = rounds.flatMap((contents) =>
+        contents.filter((_, index) => files[index] === one),
+      );
+      expect([...new Set(left)].sort()).toEqual(one.left);
+    },
+  );
 });

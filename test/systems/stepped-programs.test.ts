@@ -20,7 +20,7 @@ test('sockets, children, signals and files give what a real kernel gives', async
   const real = execFileSync(PYTHON, ['-B', CALLS], { cwd: newFolder(), encoding: 'utf8' });
   const { lines, exit, failure } = await runStepped({ command: [PYTHON, CALLS] });
   expect([failure, exit?.code, lines]).toEqual([undefined, 0, real.trimEnd().split('\n')]);
-  expect(lines.at(-1)).toBe('cases 29');
+  expect(lines.at(-1)).toBe('cases 30');
 });
 
 test('a seed decides all values, whatever is in the caches of Python', async () => {

@@ -226,6 +226,24 @@ def file_locks():
     return busy, fcntl.flock(second, fcntl.LOCK_EX)
 
 
+def locks_after_rewrite():
+    def is_locked(start):
+        child = os.fork()
+        if child == 0:
+            os._exit(outcome(fcntl.lockf, fd, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, start) is not None)
+        return os.waitpid(child, 0)[1] != 0
+
+    fd = os.open('pid', os.O_WRONLY | os.O_CREAT)
+    os.write(fd, b'earlier')
+    fcntl.lockf(fd, fcntl.LOCK_EX, 1, 2)
+    fcntl.lockf(fd, fcntl.LOCK_EX, 1, 0)
+    fcntl.lockf(fd, fcntl.LOCK_EX, 0, 4)
+    os.ftruncate(fd, 3)
+    after_truncation = [is_locked(start) for start in range(6)]
+    os.pwrite(fd, b'new', 0)
+    return after_truncation, [is_locked(start) for start in range(6)]
+
+
 def file_times():
     os.mkdir('folder')
     with open('folder/file', 'w') as file:
@@ -276,8 +294,8 @@ def random_device():
 CASES = [
     addresses, refused, port_in_use, unconnected, half_close, bytes_after_shutdown, reset, close_with_unread_bytes, write_after_close,
     timeouts, options, large_transfer, file_to_socket, unix_socket, names, registered_while_waiting, event_loop, child_programs,
-    child_timeout, pools, signals, restarted_call, broken_pipe, file_locks, file_times, large_folder, databases, spinning,
-    random_device,
+    child_timeout, pools, signals, restarted_call, broken_pipe, file_locks, locks_after_rewrite, file_times, large_folder, databases,
+    spinning, random_device,
 ]
 
 if __name__ == '__main__':

@@ -60,7 +60,7 @@ static void copyBytes(int log, int fd, off_t from, off_t end) {
     append(log, bytes, size);
     from += size;
   }
-  if (!isReadable) sys(SYS_close, source);
+  if (!isReadable) closeKeepingLocks(source, fd);
 }
 
 /* Call it before the change. The entry does no harm if the change then fails. */
@@ -95,8 +95,9 @@ static void flushFile(ino_t inode) {
   if (hasChanges) sleepFor(randomMagnitude(125, 5));
   flushNames();
   log = openUndo(inode);
-  /* The entry of another flush hides whether a write lies before it. */
-  if (readLast(log, &last) && (last.kind == FLUSHED ? shared->changes : last.ticket) > flush.ticket) append(log, &flush, sizeof flush);
+  /* If the log ends with another flush, the file's last change is unknown. It is at most as new as the last change of the disk. */
+  bool mayHaveLaterChanges = readLast(log, &last) && (last.kind == FLUSHED ? shared->changes : last.ticket) > flush.ticket;
+  if (mayHaveLaterChanges) append(log, &flush, sizeof flush);
   else sys(SYS_ftruncate, log, 0);
   sys(SYS_close, log);
   countChange();

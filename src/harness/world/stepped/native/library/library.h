@@ -207,6 +207,9 @@ long emptyOpened(int fd);
 long doFallocate(int fd, int mode, off_t from, off_t size);
 long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int count, off_t offset, int options);
 
+/* record-locks.c */
+void closeKeepingLocks(int fd, int writable);
+
 /* mappings.c */
 struct mapping {
   uintptr_t start;
