@@ -18,10 +18,8 @@ const inFiles = inFile('server/runtime/disk/files');
 const inSocketDriver = inFile('program/socket-driver');
 const inElector = inFile('client/active-standby');
 const inElection = inFile('server/core/zab/election/fast-leader-election');
-/** A search is one run, but takes ten times as long as others. The limit only ends an endless loop. */
-const LIMIT_MS = 600_000;
 async function searched(patches, search, seed = plan.seed) {
-  const run = () => simulatorWith(patches, LIMIT_MS)({ ...plan, seed, search }, true);
+  const run = () => simulatorWith(patches)({ ...plan, seed, search }, true);
   return (await outsidePromises(run)).history[0].value;
 }
 

@@ -11,8 +11,8 @@ import type { Engine } from '../../../src/jobs/engine/engine.ts';
 import { ENGINE } from '../../../src/main-job/testbeds/built-in.ts';
 import { importWith } from './patched-modules.ts';
 
-/** A run takes a second or two. The limit only ends an endless loop, and leaves room for a busy host. */
-const RUN_LIMIT_MS = 120_000;
+/** The limit only ends an endless loop. A long run computes for seconds, and in CI's lane of low priority it may get a twentieth of a core. */
+const RUN_LIMIT_MS = 600_000;
 
 /** `isJudged` is false for a run that only needs its trace and its history. */
 export type Simulate = (plan: Plan, isJudged: boolean) => FailedRun;
