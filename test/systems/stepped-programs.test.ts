@@ -122,7 +122,7 @@ test.each([
     '__import__("ctypes").CDLL("libm.so.6", os.RTLD_DEEPBIND)',
     'loads libm.so.6 with RTLD_DEEPBIND',
   ],
-  ['os.pwritev(1, [b"x"], 0, os.RWF_NOWAIT)', 'calls pwritev2 with the flags 0x8'],
+  ['os.pwritev(1, [b"x"], 0, os.RWF_NOWAIT)', 'makes the system call pwritev2 with RWF_NOWAIT'],
   ['os.openpty()', 'opens the device /dev/ptmx'],
   ['socket.getaddrinfo("bank.example", 80)', 'looks up bank.example, a host outside'],
   ['socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 9))', 'sends a UDP datagram'],

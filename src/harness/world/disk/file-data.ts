@@ -7,7 +7,7 @@ import { type Crash, type DataChange, SECTOR_BYTES } from './crash-model.ts';
 const PAGE_BYTES = 4096;
 const HOLE = new Uint8Array(PAGE_BYTES);
 /** A kernel writes dirty data back when there is too much of it. That also bounds the memory of a file that is never flushed. */
-const MAX_UNFLUSHED_BYTES = 64 * 1024 * 1024;
+export const MAX_UNFLUSHED_BYTES = 64 * 1024 * 1024;
 
 export class FileData {
   #pages = new Map<number, Uint8Array>();
@@ -93,6 +93,11 @@ export class FileData {
     this.#unflushed = later;
     for (const change of later)
       if (change.kind === 'write') this.#unflushedBytes += change.bytes.length;
+  }
+
+  discardUnflushed(): void {
+    this.#forgetUnflushed();
+    this.#flushAll();
   }
 
   #apply(change: DataChange): void {

@@ -16,7 +16,7 @@ import {
   type SymbolicLink,
   walk,
 } from './inode.ts';
-import { type NameEdit, NameJournal } from './name-journal.ts';
+import { NameJournal } from './name-journal.ts';
 
 type ErrorCode =
   | 'EACCES'
@@ -48,12 +48,20 @@ export interface Place {
   readonly name: string;
 }
 
+type NameEdit = readonly [directory: Directory, name: string, inode: Inode | undefined];
+
+/** The changes that had been made when a flush began. The flush does not cover later ones. */
+export interface FlushMark {
+  readonly data: number;
+  readonly names: number;
+}
+
 const MAX_NAME_LENGTH = 255;
 const MAX_SYMLINK_DEPTH = 40;
 
 export class FileSystem {
   readonly root: Directory;
-  /** While it is set, the operations that it concerns throw. A flush that fails leaves its data unflushed. */
+  /** While it is set, the operations that it concerns throw. As Linux may, a flush that fails discards its data. */
   failure: DiskFailure | undefined;
   /** Counts the operations that `failure` has refused. */
   refusals = 0;
@@ -61,7 +69,7 @@ export class FileSystem {
   onChange: (() => void) | undefined;
   readonly #rules: CrashRules;
   readonly #nowMs: () => number;
-  readonly #journal: NameJournal;
+  readonly #journal: NameJournal<Inode>;
   #lastId = 0;
 
   /** `nowMs`: the wall clock, for the times of files. */
@@ -176,11 +184,17 @@ export class FileSystem {
     Object.assign(inode, changes, { changedMs: this.#nowMs() });
   }
 
-  /** `fsync` or `fdatasync` of a file or a directory. For `covered`, see `FileData.flush`. */
-  flush(inode: Inode, covered?: number): void {
+  markFlush(inode: Inode): FlushMark {
+    const data = inode.kind === 'file' ? inode.data.changeCount : 0;
+    return { data, names: this.#journal.changeCount };
+  }
+
+  /** `fsync` of a file or a directory, or `fdatasync` with `isDataOnly`. */
+  flush(inode: Inode, isDataOnly = false, covered = this.markFlush(inode)): void {
+    if (this.failure === 'flush' && inode.kind === 'file') inode.data.discardUnflushed();
     this.#refuseIf('flush');
-    if (inode.kind === 'file') inode.data.flush(covered);
-    this.#journal.flush(inode);
+    if (inode.kind === 'file') inode.data.flush(covered.data);
+    this.#journal.flush(inode, isDataOnly, covered.names);
   }
 
   /** `sync`, which reports no errors. */
@@ -244,6 +258,7 @@ export class FileSystem {
   }
 
   #change(...edits: NameEdit[]): void {
+    const isCreation = edits[0]?.[2]?.links === 0;
     const replaced = edits.map(([directory, name]) => directory.entries.get(name));
     for (const [directory, name, inode] of edits) {
       const old = directory.entries.get(name);
@@ -257,7 +272,7 @@ export class FileSystem {
       if (inode.kind === 'directory') inode.parent = directory;
     }
     const removed = replaced.find((inode) => inode?.links === 0);
-    this.#journal.add(edits, removed?.kind === 'file' ? removed.data.usedBytes : 0);
+    this.#journal.add({ edits, isCreation }, removed?.kind === 'file' ? removed.data.usedBytes : 0);
     this.onChange?.();
   }
 }

@@ -80,7 +80,8 @@ export class Operations {
       }
       case opcodes.fsync:
       case opcodes.fsyncdir:
-        files.flush(this.#inode(nodeId));
+        // The lowest bit of the flags means `fdatasync`.
+        files.flush(this.#inode(nodeId), (body.readUInt32LE(8) & 1) === 1);
         return EMPTY;
       case opcodes.read:
         return this.#file(nodeId).data.read(longAt(body, 8), body.readUInt32LE(16));

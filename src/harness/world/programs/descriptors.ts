@@ -1,6 +1,7 @@
 /** The open files of a guest. */
 
 import real from 'node:fs';
+import type { FlushMark } from '../disk/file-system.ts';
 import { FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
 import type { Inode, RegularFile } from '../disk/inode.ts';
 import { reserveSpace } from './disk-limit.ts';
@@ -181,19 +182,20 @@ export function writeBytes(fd: number, bytes: Uint8Array, position?: Position): 
     return taken.length;
   });
   if (!isGiven(position)) own.position = offset + sizeBytes;
-  if (flags & (O_SYNC | O_DSYNC)) flush('fsync', fd);
+  if (flags & (O_SYNC | O_DSYNC)) flush((flags & O_SYNC) === O_SYNC ? 'fsync' : 'fdatasync', fd);
   return sizeBytes;
 }
 
 /** The changes that a flush covers if it begins now. */
-export function changeCountOf(fd: number): number | undefined {
+export function flushMarkOf(fd: number): FlushMark | undefined {
   const inode = descriptors().get(fd)?.inode;
-  return inode?.kind === 'file' ? inode.data.changeCount : undefined;
+  return inode && disk().markFlush(inode);
 }
 
-export function flush(name: string, fd: number, covered?: number): void {
+export function flush(name: string, fd: number, covered?: FlushMark): void {
   const { inode, source } = descriptorOf(name, fd);
-  if (source === undefined) syscall(name, fd, () => disk().flush(inode, covered));
+  if (source === undefined)
+    syscall(name, fd, () => disk().flush(inode, name === 'fdatasync', covered));
 }
 
 export function ftruncate(fd: number, sizeBytes: number): void {

@@ -2,6 +2,7 @@
 
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
+import type { FlushMark } from '../disk/file-system.ts';
 import { type FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
 import type { Inode } from '../disk/inode.ts';
 import { binding } from './bindings.ts';
@@ -305,8 +306,8 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
     copyFile,
     stat,
   },
-  fsync: (fd: number, covered?: number) => flush('fsync', fd, covered),
-  fdatasync: (fd: number, covered?: number) => flush('fdatasync', fd, covered),
+  fsync: (fd: number, covered?: FlushMark) => flush('fsync', fd, covered),
+  fdatasync: (fd: number, covered?: FlushMark) => flush('fdatasync', fd, covered),
   read: (fd: number, view: ArrayBufferView, offset: number, length: number, position: Position) =>
     readBuffers(fd, [partOf(view, offset, length)], position),
   writeBuffer: (

@@ -4,7 +4,7 @@ import real from 'node:fs';
 import { join } from 'node:path';
 import { promisify, types } from 'node:util';
 import { binding, type NativeRequest } from './bindings.ts';
-import { changeCountOf, close, constants, keepingSync, open, readBytes } from './descriptors.ts';
+import { close, constants, flushMarkOf, keepingSync, open, readBytes } from './descriptors.ts';
 import { track } from './extensions.ts';
 import { fileCalls, readdir, type Steps } from './file-calls.ts';
 import { PIECE_BYTES, patchJobs } from './file-jobs.ts';
@@ -32,7 +32,7 @@ function inPool(
 ): void {
   const owner = guest();
   const isFlush = name.endsWith('sync');
-  const steps = stepsOf(call, isFlush ? [args[0], changeCountOf(args[0] as number)] : args);
+  const steps = stepsOf(call, isFlush ? [args[0], flushMarkOf(args[0] as number)] : args);
   const mayBeRefused =
     !TAKES_DESCRIPTOR.test(name) && args.some((one) => typeof one === 'string' && hostPath(one));
   const site = mayBeRefused ? callSite() : undefined;

@@ -6,7 +6,7 @@ import type { SteppedProgram } from '../../interfaces/service-program.ts';
 import { lastWordOf } from '../../output/last-words.ts';
 import { keptFile } from '../../support/kept-files.ts';
 import { startOrder, visiblePaths } from './launch.ts';
-import { filesBelow } from './server-disk.ts';
+import { filesBelow } from './real-files.ts';
 import { describeFailure, Stepper } from './stepper.ts';
 import { stepperTools } from './stepper-tools.ts';
 

@@ -67,7 +67,7 @@ export function startOrder(launch: Launch, seed = 0): Order {
     TZ: environment.TZ ?? 'UTC',
     PATH: padded(environment.PATH ?? process.env.PATH),
   };
-  const lists = [[cwd], command, assignments(variables), unlisted, assignments(keptVariables)];
+  const lists = [unlisted, assignments(keptVariables), [cwd], command, assignments(variables)];
   const words = lists.flatMap((list) => [list.length, ...list]);
   return { kind: 'start', value: seed, bytes: Buffer.from(`${words.join('\0')}\0`) };
 }

@@ -149,10 +149,10 @@ export class MachineConnection implements SocketOwner {
   }
 
   closed(_reason: string, code: CloseCode): void {
-    // After the peer's FIN, a reset shows only as EPIPE at the next write. But bytes that are dropped here must cause an error.
+    // After the peer's FIN, a reset is EPIPE, which no read reports. But bytes that are dropped here must cause an error.
     const hasAll = this.#hasPeerEnded && this.#input.length === 0;
-    const isOrderly = code === 'EOF' || (code === 'ECONNRESET' && hasAll);
-    this.#end({ kind: 'close', value: isOrderly ? 0 : constants.errno[code] });
+    const error = code === 'ECONNRESET' && hasAll ? 'EPIPE' : code;
+    this.#end({ kind: 'close', value: error === 'EOF' ? 0 : constants.errno[error] });
   }
 
   #order(order: Order): void {

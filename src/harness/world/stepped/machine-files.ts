@@ -1,4 +1,4 @@
-/** The files of /etc, /proc and /sys that a stepped program reads instead of the host's. native/library/files.c leads to them. */
+/** The files of /etc, /proc and /sys that a stepped program reads instead of the host's. native/library/paths.c leads to them. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { OWN_FOLDER } from './launch.ts';
@@ -14,9 +14,9 @@ const FIGURES: Readonly<Record<string, string>> = {
   'proc/cpuinfo': 'processor\t: 0\n\nprocessor\t: 1\n\n',
   'proc/stat': `${['cpu ', 'cpu0', 'cpu1'].map((name) => `${name}${' 0'.repeat(10)}\n`).join('')}btime 1767224600\n`,
   'proc/meminfo': `MemTotal: ${MEMORY_KB} kB\nMemFree: ${MEMORY_KB / 2} kB\nMemAvailable: ${MEMORY_KB / 2} kB\n`,
-  'proc/self/stat': `1 (program) R${' 0'.repeat(49)}\n`,
-  'proc/self/statm': '0 0 0 0 0 0 0\n',
-  'proc/self/status': 'Name:\tprogram\nState:\tR (running)\nVmRSS:\t0 kB\nThreads:\t1\n',
+  'process/stat': `1 (program) R${' 0'.repeat(49)}\n`,
+  'process/statm': '0 0 0 0 0 0 0\n',
+  'process/status': 'Name:\tprogram\nState:\tR (running)\nVmRSS:\t0 kB\nThreads:\t1\n',
   'sys/devices/system/cpu/online': '0-1\n',
   'sys/devices/system/cpu/possible': '0-1\n',
 };

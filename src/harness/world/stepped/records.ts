@@ -1,4 +1,5 @@
 /** The records that the harness and a scheduler exchange. native/shared.h has the other end. */
+import { MAX_UNFLUSHED_BYTES } from '../disk/file-data.ts';
 
 const KINDS = [
   // From the harness.
@@ -15,6 +16,7 @@ const KINDS = [
   'set-clock',
   'count-changes',
   'provided',
+  'log-calls',
   // In both directions.
   'data',
   'shut',
@@ -31,6 +33,7 @@ const KINDS = [
   'listen',
   'unlisten',
   'need',
+  'disk',
   'halted',
   'log',
   'ended',
@@ -40,8 +43,18 @@ const KINDS = [
   'idle',
 ] as const;
 
-/** The option of the compiler that defines them for shared.h. */
-export const KINDS_MACRO = `-DKINDS=${KINDS.join().toUpperCase().replaceAll('-', '_')}`;
+/** The id of a record of the kind `disk` is one of these. */
+export const DISK_EVENTS = ['names-full', 'mapped', 'flush-begun', 'flush-ended'] as const;
+/** The kinds of entries in the undo log of a file. */
+export const UNDO_KINDS = ['written', 'resized', 'flushed'] as const;
+
+/** The options of the compiler that give the C code the same definitions. */
+export const MACROS = Object.entries({
+  KINDS,
+  DISK_EVENTS,
+  UNDO_KINDS,
+  MOST_UNFLUSHED_BYTES: MAX_UNFLUSHED_BYTES,
+}).map(([name, value]) => `-D${name}=${`${value}`.toUpperCase().replaceAll('-', '_')}`);
 
 export interface StepRecord {
   readonly kind: (typeof KINDS)[number];

@@ -7,9 +7,11 @@ import { CHANGES_WITHIN_MS } from '../../interfaces/primitives.ts';
 import type { ReadChunk } from '../../interfaces/service-program.ts';
 import { LineSplitter } from '../../support/line-splitter.ts';
 import { LOG_LINE_MAX } from '../../support/log-lines.ts';
+import type { CrashRules } from '../disk/crash-model.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
 import type { Machine } from '../simulation/network.ts';
 import type { Stage } from '../simulation/stage.ts';
+import type { CallLogs } from './call-logs.ts';
 import { DERIVED_FOLDER, type Launch, startOrder } from './launch.ts';
 import { writeMachineFiles } from './machine-files.ts';
 import { MachineSockets } from './machine-sockets.ts';
@@ -23,6 +25,8 @@ export interface SteppedSite extends Stage {
   readonly hosts: ReadonlyMap<string, string>;
   readonly cleanups: Set<() => void>;
   readonly hasTerminal: boolean;
+  /** Set if the machines have to log their system calls. */
+  readonly callLogs: CallLogs | undefined;
   readonly afterStep: (() => void) | undefined;
   fail(what: string, next: string): void;
   witness(who: string, kind: string, text?: string): void;
@@ -43,8 +47,8 @@ export interface SteppedMachineOptions {
   readonly visible: readonly string[];
   /** What a user can do if the program cannot be simulated. */
   readonly advice: string;
-  /** See `ServerDisk`. A database's start script changes names without the library, so its journal would be wrong. */
-  readonly losesNames?: boolean;
+  /** Default: `ordered`. */
+  readonly disk?: CrashRules | undefined;
   readonly reader?: () => ReadChunk;
   /** Returns a file of DERIVED_FOLDER, by its path in there and that of the program that wants it. A text ends the run. */
   derive?(path: string, program: string): Uint8Array | string | undefined;
@@ -96,7 +100,7 @@ export class SteppedMachine {
     });
     site.cleanups.add(this.close);
     this.folder = this.#stepper.folder;
-    this.disk = new ServerDisk(this.folder, options.losesNames === true);
+    this.disk = new ServerDisk(this.folder, options.disk ?? 'ordered');
     this.sockets = new MachineSockets({
       network: site.network,
       machine,
@@ -106,6 +110,7 @@ export class SteppedMachine {
       refuse: (what) => this.#refuse(what),
     });
     writeMachineFiles(this.folder, new Map([...site.hosts, [hostname, machine.address]]));
+    if (site.callLogs !== undefined) this.#orders.push({ kind: 'log-calls' });
   }
 
   /** Ends all its processes, and removes its disk. */
@@ -114,6 +119,8 @@ export class SteppedMachine {
     this.#isClosed = true;
     try {
       this.#options.onClose?.();
+      this.#options.site.callLogs?.keep(this.#options.name, this.folder);
+      this.disk.close();
     } finally {
       this.#stepper.close();
     }
@@ -258,7 +265,10 @@ export class SteppedMachine {
     if (kind === 'log') this.#print(this.#decoder.decode(bytes, { stream: true }));
     else if (kind === 'ended') this.#ended(value);
     else if (kind === 'need') this.#provide(bytes);
-    else if (kind === 'halted') this.#onHalted?.();
+    else if (kind === 'disk') {
+      this.disk.take(record);
+      this.#order({ kind: 'provided' });
+    } else if (kind === 'halted') this.#onHalted?.();
     else if (kind === 'clock') this.#clockReaders.shift()?.(value);
     else if (kind === 'failed' || kind === 'unknown-call') this.#refuse(describeFailure(record));
     else if (kind === 'idle') {

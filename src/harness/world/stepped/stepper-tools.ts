@@ -7,7 +7,7 @@ import process from 'node:process';
 import { projectRoot } from '../../../build/installation.ts';
 import { installAdvice } from '../../support/install-advice.ts';
 import { keptFile } from '../../support/kept-files.ts';
-import { KINDS_MACRO } from './records.ts';
+import { MACROS } from './records.ts';
 
 export interface StepperTools {
   readonly scheduler: string;
@@ -43,7 +43,7 @@ export function buildOf(name: keyof StepperTools): string[] {
   const sources = sourcesIn(name).filter((file) => file.endsWith('.c'));
   return [
     ...FLAGS,
-    KINDS_MACRO,
+    ...MACROS,
     ...sources,
     ...(name === 'library' ? [...SHARED, ...FIRST, '-ldl'] : []),
   ];
@@ -51,12 +51,24 @@ export function buildOf(name: keyof StepperTools): string[] {
 
 const compilerName = (): string => process.env.CC || 'cc';
 
-/** The name of a system call, from the headers of this host. */
-export function nameOfCall(number: number): string {
-  const words = ['-E', '-dM', '-include', 'sys/syscall.h', '-xc', '/dev/null'];
+const HEADERS = [
+  ...['syscall', 'socket', 'ioctl', 'prctl', 'uio', 'file', 'random'].map((name) => `sys/${name}`),
+  ...['fcntl', 'sched', 'stdio', 'time', 'netinet/in', 'netinet/tcp', 'linux/futex'],
+];
+
+/** The name of a constant, from the headers of this host. `start` is a pattern for the start of the name. */
+export function nameOfConstant(start: string, value: number): string {
+  const includes = HEADERS.flatMap((name) => ['-include', `${name}.h`]);
+  const words = ['-E', '-dD', '-D_GNU_SOURCE', ...includes, '-xc', '/dev/null'];
   const { stdout } = spawnSync(compilerName(), words, { encoding: 'utf8' });
-  return new RegExp(`^#define __NR_(\\w+) ${number}$`, 'm').exec(stdout)?.[1] ?? `number ${number}`;
+  const definitions = new RegExp(`\\b(?<name>${start}\\w*)[\\s=]+(?<digits>\\d\\w*)`, 'g');
+  const isWanted = (digits = ''): boolean => Number(digits.replace(/^0(?=\d)/, '0o')) === value;
+  const found = stdout.matchAll(definitions).find(({ groups }) => isWanted(groups?.digits));
+  return found?.groups?.name ?? `number ${value}`;
 }
+
+export const nameOfCall = (number: number): string =>
+  nameOfConstant('__NR_', number).replace('__NR_', '');
 
 function compiled(name: keyof StepperTools, libc: string): string {
   const words = buildOf(name);

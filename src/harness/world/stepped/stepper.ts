@@ -8,7 +8,7 @@ import { userNamespaceRemedy } from '../../support/user-namespaces.ts';
 import { STEP_LIMIT_MS } from '../shared/watchdog.ts';
 import { OWN_FOLDER } from './launch.ts';
 import { decodedAt, encoded, HEAD_BYTES, type Order, type StepRecord, sizeAt } from './records.ts';
-import { nameOfCall, stepperTools } from './stepper-tools.ts';
+import { nameOfCall, nameOfConstant, stepperTools } from './stepper-tools.ts';
 
 export interface StepperOptions {
   /** An IPv4 address. */
@@ -18,7 +18,7 @@ export interface StepperOptions {
   readonly visible?: readonly string[];
   /** The programs get the standard input and output of this process, for a debugger. */
   readonly hasTerminal?: boolean;
-  /** The real time after which a thread that does not wait ends the run. */
+  /** The processor time after which a thread that does not wait ends the run. */
   readonly limitMs?: number;
 }
 
@@ -130,8 +130,11 @@ const NO_NAMESPACES = 'needs user namespaces';
 
 /** For the records `failed` and `unknown-call`. The text continues the name of the machine. */
 export function describeFailure({ kind, bytes, value }: StepRecord): string {
-  if (kind === 'unknown-call')
-    return `makes the system call ${nameOfCall(value)}, which Umpire does not know`;
+  if (kind === 'unknown-call') {
+    const [start = '', flag] = `${bytes}`.split(' ');
+    const given = flag === undefined ? '' : ` with ${nameOfConstant(start, Number(flag))}`;
+    return `makes the system call ${nameOfCall(value)}${given}, which Umpire does not know`;
+  }
   const text = value === 0 ? `${bytes}` : `${bytes} (${getSystemErrorName(-value)})`;
   return `${bytes}` === NO_NAMESPACES ? `${text}: ${userNamespaceRemedy()}` : text;
 }

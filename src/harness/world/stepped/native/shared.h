@@ -27,6 +27,8 @@
 #define HOME "/dev/shm"
 /* Umpire's own files on that disk. */
 #define OWN HOME "/.umpire"
+/* The host's /proc. The machine's own /proc has only fixed files, and a link to the entry `self` in here. */
+#define HOST_PROC OWN "/proc"
 #define NEVER INT64_MAX
 #define UNUSED __attribute__((unused))
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -35,7 +37,9 @@ enum {
   SLOTS = 4096,
   MOST_FILES = 4096,
   MOST_LISTENERS = 256,
-  MOST_OPTIONS = 12,
+  MOST_PORTS = 512,
+  MOST_OPTIONS = 16,
+  MOST_INODES = 4 << 20,
   INTEREST_BITS = 1024,
   SOCKET_BYTES = 64 << 10,
   OUTBOX_BYTES = 4 << 20,
@@ -58,6 +62,8 @@ enum {
 
 /* records.ts lists them, and the compiler gets that list as a macro. */
 enum kind { KINDS };
+enum diskEvent { DISK_EVENTS };
+enum undoKind { UNDO_KINDS };
 
 /* `size` bytes follow. `id` is that of a socket. */
 struct record {
@@ -85,6 +91,12 @@ struct slot {
   bool isEnding;
   bool isInEpoll;
   bool isInVfork;
+  /* The process is a child of `vfork`, and has not run another program yet. */
+  bool borrowsMemory;
+  /* It waits for a lock, and nothing tells of the release. So it looks again whenever another thread has run. */
+  bool awaitsRelease;
+  /* The process that holds the record lock for which it waits, or 0. */
+  int lockHolder;
   /* The child that has to run another program or exit before this thread can take a turn, or 0. */
   int suspendedFor;
   int64_t wakeUs;
@@ -118,9 +130,31 @@ struct endpoint {
   uint16_t port;
 };
 
+/* What decides whether two sockets may have the same port. */
+struct sharing {
+  bool reusesAddress;
+  bool reusesPort;
+  bool isOnlyV6;
+};
+
+/* Connections keep their local port in use while they are open, and in TIME_WAIT afterwards. */
+struct portUse {
+  struct endpoint local;
+  struct sharing sharing;
+  int connections;
+  int64_t untilUs;
+};
+
+/* Nanoseconds since the fixed time of unchanged files. */
+struct fileTimes {
+  int64_t accessed;
+  int64_t modified;
+  int64_t changed;
+};
+
 /* What the program sees of an Internet socket. TCP has timers in the kernel, so the real socket is a Unix socket. */
 struct socket {
-  enum { IS_FRESH, IS_LISTENING, IS_CONNECTING, IS_CONNECTED, IS_REFUSED } state;
+  enum { IS_FRESH, IS_LISTENING, IS_CONNECTING, IS_CONNECTED, IS_REFUSED, IS_ENDED, IS_STOPPED } state;
   int family;
   int type;
   /* The next call on the socket fails with this error. */
@@ -128,6 +162,12 @@ struct socket {
   /* The scheduler has the other end, so the id is not free. */
   bool isHeld;
   bool resetsAtClose;
+  /* Each side has sent its FIN. */
+  bool hasShut;
+  bool hasPeerShut;
+  /* Bytes have arrived after SHUT_RD. TCP would deliver them, but a Unix socket cannot. */
+  bool hasDroppedBytes;
+  struct sharing sharing;
   struct endpoint local;
   struct endpoint peer;
   int optionCount;
@@ -160,6 +200,8 @@ struct __attribute__((aligned(1 << 16))) shared {
   uint64_t random;
   uint64_t tickets;
   dev_t disk;
+  /* The device of pipes without a name. */
+  dev_t pipes;
   struct in6_addr address;
   char hostname[65];
   /* Directory listings leave out these names and absolute paths. Each ends with a zero byte, and an empty one ends the list. */
@@ -175,8 +217,12 @@ struct __attribute__((aligned(1 << 16))) shared {
   /* The machine halts after so many further changes of its disk. With 0 they are not counted. */
   int changesLeft;
   bool isHalted;
-  /* The count of entries in the journal of names. It may be too high after the harness has emptied the journal. */
-  int nameChanges;
+  /* The thread that had the last turn waits for the harness, and gets the next turn. */
+  bool isAsking;
+  /* The space that removed files take while the journal of names keeps them. It may be too high after the harness has emptied it. */
+  int64_t keptBytes;
+  /* Each call is written to a log, to find where two runs differ. */
+  bool logsCalls;
   /* The first process has installed the seccomp filter, which all others inherit. */
   bool hasFilter;
   /* The slot of the thread that has the turn. */
@@ -194,7 +240,13 @@ struct __attribute__((aligned(1 << 16))) shared {
   int lastId;
   int listenerCount;
   int listeners[MOST_LISTENERS];
+  /* The sockets for which the program has chosen a port. Some may be closed. */
+  int boundCount;
+  int bound[MOST_PORTS];
+  struct portUse portUses[MOST_PORTS];
   struct socket sockets[IDS];
+  /* By inode. The disk numbers its inodes in sequence. */
+  struct fileTimes fileTimes[MOST_INODES];
   size_t outBytes;
   char outbox[OUTBOX_BYTES];
 };
@@ -251,9 +303,6 @@ static inline void releaseVforkParent(int child) {
     one->isDue = true;
   }
 }
-
-/* Threads that wait for a file from the harness have this address as their futex. */
-#define AWAITS_HARNESS ((const void *)1)
 
 /* The abstract name of a Unix socket holds its id. */
 struct name {

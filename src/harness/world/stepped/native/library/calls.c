@@ -1,7 +1,6 @@
 /* Chooses the function for each system call that the filter in trap.c does not let through. A call that is not listed ends the run. */
 #include "library.h"
 #include <sched.h>
-#include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/times.h>
 
@@ -29,9 +28,17 @@ static long zeroed(void *bytes, size_t size) {
 
 static long doFcntl(int fd, int operation, void *argument) {
   if (isOwnFd(fd)) return -EBADF;
-  if (operation == F_SETLKW) return doLock(SYS_fcntl, fd, F_SETLK, argument);
-  if (operation == F_OFD_SETLKW) return doLock(SYS_fcntl, fd, F_OFD_SETLK, argument);
-  return sys(SYS_fcntl, fd, operation, argument);
+  bool isLock = (operation >= F_GETLK && operation <= F_SETLKW) || (operation >= F_OFD_GETLK && operation <= F_OFD_SETLKW);
+  return isLock ? doRecordLock(fd, operation, argument) : sys(SYS_fcntl, fd, operation, argument);
+}
+
+/* `ppoll` or `pselect6`. Both leave the remaining time in their timeout. */
+static long pollWithin(long number, union word *words, struct timespec *limit, const uint64_t *mask) {
+  if (!isValidTime(limit)) return -EINVAL;
+  int64_t endUs = endAfter(limit);
+  long result = number == SYS_ppoll ? doPoll(P(0), N(1), endUs, mask) : doSelect(N(0), P(1), P(2), P(3), endUs, mask);
+  if (limit && endUs != 0) *limit = timeUntil(endUs);
+  return result;
 }
 
 static long doDup(long number, union word *words) {
@@ -65,8 +72,11 @@ static long performOnPath(long number, union word *words) {
     case SYS_linkat: return changeName(number, words, N(2), P(3));
     case SYS_renameat: return doRename(N(0), P(1), N(2), P(3), 0);
     case SYS_renameat2: return doRename(N(0), P(1), N(2), P(3), N(4));
-    case SYS_fchmodat:
-    case SYS_fchownat: return changeStatus(number, words, N(0), P(1));
+    case SYS_fchmodat: return changeStatus(number, words, N(0), P(1), 0);
+    case SYS_fchownat: return changeStatus(number, words, N(0), P(1), N(4));
+    case SYS_faccessat: return sys(number, N(0), pathInRun(P(1)), N(2));
+    case SYS_readlinkat: return doReadlink(N(0), P(1), P(2), N(3));
+    case SYS_inotify_add_watch: return doAddWatch(N(0), P(1), N(2));
     case SYS_utimensat: return doUtimens(N(0), P(1), P(2), N(3));
     case SYS_truncate: return doTruncate(P(0), N(1));
 #ifdef __x86_64__
@@ -81,8 +91,10 @@ static long performOnPath(long number, union word *words) {
     case SYS_link: return performOnPath(SYS_linkat, WORDS(AT_FDCWD, N(0), AT_FDCWD, N(1)));
     case SYS_rename: return doRename(AT_FDCWD, P(0), AT_FDCWD, P(1), 0);
     case SYS_chmod:
-    case SYS_chown:
-    case SYS_lchown: return changeStatus(number, words, AT_FDCWD, P(0));
+    case SYS_chown: return changeStatus(number, words, AT_FDCWD, P(0), 0);
+    case SYS_lchown: return changeStatus(number, words, AT_FDCWD, P(0), AT_SYMLINK_NOFOLLOW);
+    case SYS_access: return sys(number, pathInRun(P(0)), N(1));
+    case SYS_readlink: return doReadlink(AT_FDCWD, P(0), P(1), N(2));
 #endif
   }
   return NOT_LISTED;
@@ -94,25 +106,26 @@ static long performOnDescriptor(long number, union word *words) {
     case SYS_readv: return doRead(N(0), P(1), N(2));
     case SYS_write: return doWrite(N(0), ONE_PART(1), 1, -1);
     case SYS_writev: return doWrite(N(0), P(1), N(2), -1);
-    case SYS_pwrite64: return doWrite(N(0), ONE_PART(1), 1, N(3));
-    case SYS_pwritev: return doWrite(N(0), P(1), N(2), N(3));
+    case SYS_pwrite64: return N(3) < 0 ? -EINVAL : doWrite(N(0), ONE_PART(1), 1, N(3));
+    case SYS_pwritev: return N(3) < 0 ? -EINVAL : doWrite(N(0), P(1), N(2), N(3));
     case SYS_pwritev2: return doPwritev2(N(0), P(1), N(2), N(3), N(5));
     case SYS_sendfile: return doSendfile(N(0), N(1), P(2), N(3));
     case SYS_fsync:
-    case SYS_fdatasync: return doFsync(N(0));
+    case SYS_fdatasync: return doFsync(N(0), number == SYS_fdatasync);
+    case SYS_mmap: return doMmap(words);
     case SYS_msync: return doMsync(N(0), N(1), N(2));
     case SYS_ftruncate: return doFtruncate(N(0), N(1));
     case SYS_fallocate: return doFallocate(N(0), N(1), N(2), N(3));
     case SYS_fstat: return doStat(N(0), "", P(1), AT_EMPTY_PATH);
     case SYS_getdents64: return doGetdents(N(0), P(1), N(2));
     case SYS_fchmod:
-    case SYS_fchown: return changeStatus(number, words, N(0), NULL);
+    case SYS_fchown: return changeStatus(number, words, N(0), NULL, 0);
     case SYS_fcntl: return doFcntl(N(0), N(1), P(2));
-    case SYS_flock: return N(1) & LOCK_NB ? sys(SYS_flock, N(0), N(1)) : doLock(SYS_flock, N(0), N(1) | LOCK_NB, NULL);
+    case SYS_flock: return doFlock(N(0), N(1));
     case SYS_dup3: return doDup(number, words);
     case CLOSE_RANGE: return doCloseRange(N(0), N(1), N(2));
-    case SYS_ppoll: return doPoll(P(0), N(1), endAfter(P(2)), P(3));
-    case SYS_pselect6: return doSelect(N(0), P(1), P(2), P(3), endAfter(P(4)), P(5) ? *(uint64_t **)P(5) : NULL);
+    case SYS_ppoll: return pollWithin(number, words, P(2), P(3));
+    case SYS_pselect6: return pollWithin(number, words, P(4), P(5) ? *(uint64_t **)P(5) : NULL);
     case SYS_epoll_ctl: return doEpollCtl(N(0), N(1), N(2), P(3));
     case SYS_epoll_pwait: return doEpollWait(N(0), P(1), N(2), endAfterMs(N(3)), P(4));
     case EPOLL_PWAIT2: return doEpollWait(N(0), P(1), N(2), endAfter(P(3)), P(4));
@@ -122,6 +135,7 @@ static long performOnDescriptor(long number, union word *words) {
     case SYS_connect: return doConnect(N(0), P(1), N(2));
     case SYS_accept: return doAccept(N(0), P(1), P(2), 0);
     case SYS_accept4: return doAccept(N(0), P(1), P(2), N(3));
+    case SYS_shutdown: return doShutdown(N(0), N(1));
     case SYS_getsockname:
     case SYS_getpeername: return doGetName(number, N(0), P(1), P(2));
     case SYS_setsockopt: return doSetsockopt(N(0), N(1), N(2), P(3), N(4));
@@ -135,9 +149,12 @@ static long performOnDescriptor(long number, union word *words) {
     case SYS_poll: return doPoll(P(0), N(1), endAfterMs(N(2)), NULL);
     case SYS_epoll_wait: return doEpollWait(N(0), P(1), N(2), endAfterMs(N(3)), NULL);
     case SYS_select: {
-      const struct timeval *limit = P(4);
-      int64_t endUs = limit ? endAfter(&(struct timespec){ limit->tv_sec, limit->tv_usec * 1000 }) : NEVER;
-      return doSelect(N(0), P(1), P(2), P(3), endUs, NULL);
+      struct timeval *limit = P(4);
+      struct timespec left = { 0 };
+      if (limit) left = (struct timespec){ limit->tv_sec + limit->tv_usec / 1000000, limit->tv_usec % 1000000 * 1000 };
+      long result = pollWithin(number, words, limit ? &left : NULL, NULL);
+      if (limit && result != -EINVAL) TIMESPEC_TO_TIMEVAL(limit, &left);
+      return result;
     }
 #endif
   }
@@ -188,7 +205,9 @@ static long performOnMachine(long number, union word *words) {
     case SYS_getrandom: return doGetrandom(P(0), N(1));
     case SYS_pread64: return doPread(N(0), ONE_PART(1), 1, N(3));
     case SYS_preadv: return doPread(N(0), P(1), N(2), N(3));
-    case SYS_preadv2: return doPreadv2(N(0), P(1), N(2), N(3), N(5));
+    case SYS_preadv2: return doPreadv2(N(0), P(1), N(2), N(3));
+    case SYS_ioctl: return isOwnFd(N(0)) ? -ENOTTY : callAt(GATE, number, &words->number);
+    case SYS_prctl: return callAt(GATE, number, &words->number);
     case SYS_uname: return doUname(P(0));
     case SYS_sysinfo: return doSysinfo(P(0));
     case SYS_sched_getaffinity: return doGetaffinity(N(1), P(2));
@@ -232,6 +251,7 @@ long perform(long number, union word *words) {
     sleepFor(0);
     return 0;
   }
+  checkFlags(number, words);
   long result = performOnProcess(number, words);
   if (result == NOT_LISTED) result = performOnMachine(number, words);
   if (result != NOT_LISTED) return result;

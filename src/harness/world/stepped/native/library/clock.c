@@ -15,10 +15,27 @@ static bool isFarAhead(void) {
   return clockUs() > shared->nowUs + AHEAD_US;
 }
 
+/* The processor time of this process. Computing takes simulated time only in `tick`, and in a long computation. */
+static int64_t usedUs;
+
+void useProcessor(int64_t us) {
+  usedUs += us;
+}
+
+/* The clock of a given process or thread has a negative id. */
+static bool isOfProcessor(int clock) {
+  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+}
+
+bool isValidTime(const struct timespec *time) {
+  return !time || (time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec <= 999999999);
+}
+
 /* Reading a clock or polling in vain takes a microsecond. So no two readings are equal, and a loop that waits in this way ends. */
 void tick(void) {
   if (isFarAhead()) sleepFor(0);
   shared->readUs = clockUs() + 1;
+  useProcessor(1);
 }
 
 int64_t usOf(const struct timespec *time) {
@@ -30,9 +47,13 @@ struct timespec timespecOf(int64_t us) {
   return (struct timespec){ us / 1000000, us % 1000000 * 1000 };
 }
 
-/* The clocks of processor time run like the monotonic clock. */
+struct timespec timeUntil(int64_t endUs) {
+  return timespecOf(endUs > clockUs() ? endUs - clockUs() : 0);
+}
+
 int64_t readClock(int clock) {
-  bool isWall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
+  if (isOfProcessor(clock)) return usedUs;
+  bool isWall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
   return isWall ? wallUsAt(clockUs()) : clockUs() - shared->bootUs;
 }
 
@@ -47,6 +68,7 @@ int64_t endAt(int clock, const struct timespec *time) {
 }
 
 long doClockGettime(int clock, struct timespec *time) {
+  if (clock > CLOCK_TAI) return -EINVAL;
   tick();
   *time = timespecOf(readClock(clock));
   return 0;
@@ -68,7 +90,7 @@ long doTime(time_t *result) {
 }
 
 long doSleep(int clock, int flags, const struct timespec *time, struct timespec *left) {
-  if (time->tv_sec < 0 || time->tv_nsec < 0 || time->tv_nsec > 999999999) return -EINVAL;
+  if (!isValidTime(time)) return -EINVAL;
   bool isAbsolute = flags & TIMER_ABSTIME;
   struct wait wait = { .endUs = isAbsolute ? endAt(clock, time) : endAfter(time) };
   /* Even the shortest sleep lets others run. */
@@ -77,7 +99,7 @@ long doSleep(int clock, int flags, const struct timespec *time, struct timespec 
   do result = awaitChange(&wait);
   while (result == 0);
   if (result == -ETIMEDOUT) return endWait(&wait, 0);
-  if (left && !isAbsolute) *left = timespecOf(wait.endUs > clockUs() ? wait.endUs - clockUs() : 0);
+  if (left && !isAbsolute) *left = timeUntil(wait.endUs);
   return endWait(&wait, result);
 }
 
@@ -88,7 +110,9 @@ static void catchUp(void) {
 
 REPLACES int clock_gettime(clockid_t clock, struct timespec *time) {
   catchUp();
-  return doClockGettime(clock, time);
+  long result = doClockGettime(clock, time);
+  if (result != 0) errno = -result;
+  return result == 0 ? 0 : -1;
 }
 
 REPLACES int gettimeofday(struct timeval *time, void *zone) {
@@ -121,22 +145,6 @@ static void replaceKernelFunction(const char *name, void *function) {
   for (size_t at = 0; at < COUNT(KERNEL_FUNCTIONS); at++) {
     if (!strcmp(name, KERNEL_FUNCTIONS[at].name)) writeCall(function, KERNEL_FUNCTIONS[at].number);
   }
-}
-
-/*
- * On arm64, Redis and Valkey read the processor's counter, which would be the real time. They do so through this variable, and keep a
- * function that they find in it. On x86-64 they leave the counter alone, because /proc/cpuinfo does not call it constant.
- */
-extern uint64_t (*getMonotonicUs)(void) __attribute__((weak, visibility("default")));
-
-static uint64_t readMonotonicUs(void) {
-  struct timespec now;
-  clock_gettime(CLOCK_MONOTONIC, &now);
-  return usOf(&now);
-}
-
-void replaceClockOfRedis(void) {
-  if (ELF_MACHINE == EM_AARCH64 && &getMonotonicUs) getMonotonicUs = readMonotonicUs;
 }
 
 /* The C library gets the time from the vDSO, without a system call. So the functions in there are overwritten with system calls. */

@@ -5,10 +5,6 @@
 #include "library.h"
 #include <linux/falloc.h>
 
-/* A kernel writes dirty data back when there is too much of it. file-data.ts has the same limit. */
-enum { MOST_UNFLUSHED_BYTES = 64 << 20 };
-enum { WRITTEN, RESIZED, FLUSHED };
-
 struct undo {
   double kind;
   /* Counts the changes of the whole disk. A flush covers the entries up to its ticket. */
@@ -41,10 +37,6 @@ static int openUndo(ino_t inode) {
 
 static void append(int log, const void *bytes, size_t size) {
   if (sys(SYS_write, log, bytes, size) < (long)size) refuse("has no memory left for its disk");
-}
-
-static void pathOfDescriptor(char *path, int fd) {
-  sprintf(path, "/proc/self/fd/%d", fd);
 }
 
 /* The descriptor may be open only for writing. */
@@ -84,16 +76,37 @@ static bool readLast(int log, struct undo *entry) {
   return size > 0 && sys(SYS_pread64, log, entry, sizeof *entry, size - sizeof *entry) > 0;
 }
 
+/* Writes through a mapping are not seen here. So the harness keeps an image of such a file, and leaves a mark. */
+static bool hasImage(ino_t inode) {
+  char path[64];
+  sprintf(path, OWN "/mapped/%lu", (unsigned long)inode);
+  return sys(SYS_faccessat, AT_FDCWD, path, F_OK) == 0;
+}
+
+/* Only shared and writable mappings of files come here. */
+long doMmap(union word *words) {
+  static char path[PATH_MAX];
+  int fd = words[4].number;
+  struct stat file;
+  bool isFirst = sys(SYS_fstat, fd, &file) == 0 && isOnDisk(&file) && !hasImage(file.st_ino);
+  if (isFirst) askHarness(DISK, MAPPED, file.st_ino, path, readPathOf(fd, path));
+  return callAt(GATE, SYS_mmap, &words->number);
+}
+
 /* Other threads run while one waits for its flush. The flush does not cover what they write meanwhile. */
-static void flushFile(ino_t inode) {
+static void flushFile(ino_t inode, bool isDataOnly) {
+  bool isMapped = hasImage(inode);
+  int tid = ME->tid;
+  if (isMapped) askHarness(DISK, FLUSH_BEGUN, inode, &tid, sizeof tid);
   struct undo flush = { .kind = FLUSHED, .ticket = shared->changes };
   struct undo last;
   int log = openUndo(inode);
   bool hasChanges = readLast(log, &last);
   /* The descriptor must not stay open while other threads run, because it would change the numbers that they get. */
   sys(SYS_close, log);
-  if (hasChanges) sleepFor(randomMagnitude(125, 5));
-  flushNames();
+  if (hasChanges || isMapped) sleepFor(randomMagnitude(125, 5));
+  if (isMapped) askHarness(DISK, FLUSH_ENDED, inode, &tid, sizeof tid);
+  logFlush(inode, isDataOnly, flush.ticket);
   log = openUndo(inode);
   /* If the log ends with another flush, the file's last change is unknown. It is at most as new as the last change of the disk. */
   bool mayHaveLaterChanges = readLast(log, &last) && (last.kind == FLUSHED ? shared->changes : last.ticket) > flush.ticket;
@@ -103,12 +116,12 @@ static void flushFile(ino_t inode) {
   countChange();
 }
 
-long doFsync(int fd) {
+long doFsync(int fd, bool isDataOnly) {
   struct stat file;
-  if (sys(SYS_fstat, fd, &file) != 0) return -EBADF;
-  if (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode)) return -EINVAL;
-  if (isOnDisk(&file)) flushFile(file.st_ino);
-  else if (file.st_dev == shared->disk) flushNames();
+  if (sys(SYS_fstat, fd, &file) != 0 || sys(SYS_fcntl, fd, F_GETFL) & O_PATH) return -EBADF;
+  if (!S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode)) return -EINVAL;
+  if (isOnDisk(&file)) flushFile(file.st_ino, isDataOnly);
+  else if (file.st_dev == shared->disk) logFlush(file.st_ino, isDataOnly, shared->changes);
   return 0;
 }
 
@@ -118,15 +131,15 @@ long doMsync(uintptr_t address, size_t size, int flags) {
   if (result != 0 || !(flags & MS_SYNC)) return result;
   for (uintptr_t end = address + size; address < end;) {
     struct mapping mapping = mappingAt(address);
-    if (mapping.isShared && mapping.device == shared->disk) flushFile(mapping.inode);
+    if (mapping.isShared && mapping.device == shared->disk) flushFile(mapping.inode, true);
     address = mapping.end;
   }
   return 0;
 }
 
-static long noteChanged(int fd, long result) {
+static long noteChanged(const struct stat *file, long result) {
   if (result < 0) return result;
-  markChanged(fd, NULL, true);
+  markChanged(file, OF_CONTENT);
   countChange();
   return result;
 }
@@ -135,7 +148,7 @@ long doFtruncate(int fd, off_t size) {
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || !isOnDisk(&file)) return sys(SYS_ftruncate, fd, size);
   if (size >= 0 && size != file.st_size) logChange(RESIZED, fd, &file, size, file.st_size);
-  return noteChanged(fd, sys(SYS_ftruncate, fd, size));
+  return noteChanged(&file, sys(SYS_ftruncate, fd, size));
 }
 
 /* For O_TRUNC, which also empties a file that is opened only for reading. */
@@ -147,16 +160,15 @@ long emptyOpened(int fd) {
   pathOfDescriptor(path, fd);
   if (isOnDisk(&file) && file.st_size > 0) logChange(RESIZED, fd, &file, 0, file.st_size);
   long result = file.st_size > 0 ? sys(SYS_truncate, path, 0) : 0;
-  return isOnDisk(&file) ? noteChanged(fd, result) : result;
+  return isOnDisk(&file) ? noteChanged(&file, result) : result;
 }
 
-/* The kernel refuses all other modes on a disk in memory. */
 long doFallocate(int fd, int mode, off_t from, off_t size) {
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || !isOnDisk(&file) || from < 0 || size <= 0) return sys(SYS_fallocate, fd, mode, from, size);
   if (mode & FALLOC_FL_PUNCH_HOLE) logChange(WRITTEN, fd, &file, from, from + size);
   else if (mode == 0 && from + size > file.st_size) logChange(RESIZED, fd, &file, from + size, file.st_size);
-  return noteChanged(fd, sys(SYS_fallocate, fd, mode, from, size));
+  return noteChanged(&file, sys(SYS_fallocate, fd, mode, from, size));
 }
 
 /* `options` are the flags of `pwritev2`. */
@@ -168,7 +180,8 @@ long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int
   size_t size = sizeOf(parts, count);
   if (size == 0) return 0;
   logChange(WRITTEN, fd, file, from, from + size);
-  long written = noteChanged(fd, sys(SYS_pwritev2, fd, parts, count, offset, 0, options & RWF_APPEND));
-  if (written > 0 && (flags & O_DSYNC || options & (RWF_DSYNC | RWF_SYNC))) flushFile(file->st_ino);
+  long written = noteChanged(file, sys(SYS_pwritev2, fd, parts, count, offset, 0, options & RWF_APPEND));
+  bool isDataOnly = (flags & O_SYNC) != O_SYNC && !(options & RWF_SYNC);
+  if (written > 0 && (flags & O_DSYNC || options & (RWF_DSYNC | RWF_SYNC))) flushFile(file->st_ino, isDataOnly);
   return written;
 }

@@ -101,5 +101,8 @@ long doExecve(const char *path, char *const *arguments, char *const *environment
   path = standInFor(path);
   checkProgram(path, 0);
   ME->mask = PROGRAM_MASK;
-  return sys(SYS_execve, path, arguments, withLibrary(environment));
+  trapCounter(false);
+  long result = sys(SYS_execve, path, arguments, withLibrary(environment));
+  trapCounter(true);
+  return result;
 }

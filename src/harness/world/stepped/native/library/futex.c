@@ -34,7 +34,12 @@ long wakeFutex(const void *address, int most, bool isPrivate) {
   return count;
 }
 
-static long awaitFutex(const int *address, int value, int64_t endUs) {
+/* When the owner of a robust mutex ends, the kernel marks the futex. Its wake does not reach the threads that wait in here. */
+static bool hasOwnerDied(const int *address, int value) {
+  return ME->awaitsRelease && *address != value && *address & FUTEX_OWNER_DIED;
+}
+
+static long awaitFutex(const int *address, int value, int64_t endUs, bool isPrivate) {
   if (*address != value) return -EAGAIN;
   /* A loop of waits that have already timed out has to let others run. */
   struct wait wait = { .endUs = endUs > clockUs() ? endUs : clockUs() + 1, .restarts = endUs == NEVER };
@@ -42,25 +47,20 @@ static long awaitFutex(const int *address, int value, int64_t endUs) {
   ME->awaited = address;
   ME->ticket = shared->tickets++;
   long result = 0;
-  while (ME->awaited && result == 0) result = awaitChange(&wait);
+  ME->awaitsRelease = !isPrivate && value & FUTEX_WAITERS;
+  while (ME->awaited && result == 0 && !hasOwnerDied(address, value)) result = awaitChange(&wait);
+  ME->awaitsRelease = false;
   ME->awaited = NULL;
   lagIfInterrupted(beganUs);
   return endWait(&wait, result);
 }
 
+/* A requeue or a wake with a bit set wakes all waiters. They have to expect that, and look at their futex again. */
 long doFutex(const int *address, int operation, int value, const struct timespec *time) {
   bool isPrivate = operation & FUTEX_PRIVATE_FLAG;
-  switch (operation & FUTEX_CMD_MASK) {
-    case FUTEX_WAIT:
-      return awaitFutex(address, value, endAfter(time));
-    case FUTEX_WAIT_BITSET:
-      return awaitFutex(address, value, endAt(operation & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC, time));
-    case FUTEX_WAKE:
-      return wakeFutex(address, value, isPrivate);
-    case FUTEX_WAKE_BITSET:
-    case FUTEX_REQUEUE:
-    case FUTEX_CMP_REQUEUE:
-      return wakeFutex(address, INT_MAX, isPrivate);
-  }
-  refuse("calls futex with the operation %d", operation & FUTEX_CMD_MASK);
+  int command = operation & FUTEX_CMD_MASK;
+  if (command != FUTEX_WAIT && command != FUTEX_WAIT_BITSET) return wakeFutex(address, command == FUTEX_WAKE ? value : INT_MAX, isPrivate);
+  if (!isValidTime(time)) return -EINVAL;
+  int clock = operation & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  return awaitFutex(address, value, command == FUTEX_WAIT ? endAfter(time) : endAt(clock, time), isPrivate);
 }

@@ -32,8 +32,8 @@ enum { CALL_SLEEP = 5000, CALL_INTERRUPT, CALL_REFUSE };
 enum { RESTART = -512, REDIRECTED = -513 };
 
 #define SIGNAL_BIT(number) (1UL << ((number) - 1))
-/* A blocked SIGSYS would kill the process. */
-#define BLOCKABLE (~SIGNAL_BIT(SIGSYS))
+/* The library handles these two. If they were blocked, they would kill the process. */
+#define BLOCKABLE (~SIGNAL_BIT(SIGSYS) & ~SIGNAL_BIT(SIGSEGV))
 #define ME (&shared->slots[shared->running])
 
 union word {
@@ -45,6 +45,13 @@ union word {
 extern ucontext_t *trapped;
 #define PROGRAM_MASK (*(uint64_t *)&trapped->uc_sigmask)
 extern const char *loaderPath;
+void installHandler(int number, void *handler, unsigned long flags, uint64_t mask);
+
+/* flags.c */
+void checkFlags(long number, const union word *words);
+
+/* call-log.c */
+void logCall(long number, const union word *words, long result);
 
 /* calls.c */
 long perform(long number, union word *words);
@@ -67,7 +74,7 @@ void park(int64_t wakeUs);
 long awaitChange(struct wait *wait);
 long endWait(const struct wait *wait, long result);
 void sleepFor(int64_t us);
-void awaitHarness(void);
+void askHarness(enum kind kind, int id, double value, const void *bytes, size_t size);
 _Noreturn void halt(void);
 _Noreturn void refuse(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
@@ -99,7 +106,9 @@ long doClockGettime(int clock, struct timespec *time);
 long doGettimeofday(struct timeval *time, struct timezone *zone);
 long doTime(time_t *result);
 long doSleep(int clock, int flags, const struct timespec *time, struct timespec *left);
-void replaceClockOfRedis(void);
+void useProcessor(int64_t us);
+bool isValidTime(const struct timespec *time);
+struct timespec timeUntil(int64_t endUs);
 void replaceKernelClock(void);
 
 /* timers.c */
@@ -128,6 +137,11 @@ long doSigtimedwait(const uint64_t *wanted, siginfo_t *info, const struct timesp
 long doKill(int pid, int number);
 long doTgkill(int pid, int tid, int number);
 
+/* counter.c */
+void replaceCounter(void);
+void trapCounter(bool isTrapped);
+long setFaultAction(const struct kernelAction *action, struct kernelAction *before);
+
 /* processes.c */
 long doClone(unsigned long flags, const void *joined);
 void finishClone(ucontext_t *context);
@@ -151,7 +165,7 @@ size_t sizeOf(const struct iovec *parts, size_t count);
 long doRead(int fd, const struct iovec *parts, int count);
 long doPread(int fd, const struct iovec *parts, int count, off_t offset);
 long doWrite(int fd, const struct iovec *parts, int count, off_t offset);
-long doPreadv2(int fd, const struct iovec *parts, int count, off_t offset, int options);
+long doPreadv2(int fd, const struct iovec *parts, int count, off_t offset);
 long doPwritev2(int fd, const struct iovec *parts, int count, off_t offset, int options);
 long doRecvmsg(int fd, struct msghdr *message, int flags);
 long doRecvfrom(int fd, struct iovec part, int flags, void *from, socklen_t *fromSize);
@@ -162,6 +176,9 @@ long doSendfile(int to, int from, off_t *offset, size_t size);
 struct socket *socketOf(int fd);
 void refuseHostSocket(const struct sockaddr *address, socklen_t size);
 long takeError(int fd, long otherwise);
+bool isOpen(int id);
+bool isWildcard(const struct in6_addr *address);
+long doShutdown(int fd, int how);
 long doSocket(int family, int type, int protocol);
 long doBind(int fd, const struct sockaddr *address, socklen_t size);
 long doListen(int fd, int backlog);
@@ -169,26 +186,41 @@ long doConnect(int fd, const struct sockaddr *address, socklen_t size);
 long doAccept(int fd, struct sockaddr *address, socklen_t *size, int flags);
 long doGetName(long number, int fd, struct sockaddr *address, socklen_t *size);
 
+/* ports.c */
+bool isChosenPort(int port);
+bool isPortTaken(const struct socket *socket, struct endpoint wanted);
+void noteChosenPort(const struct socket *socket);
+
 /* socket-options.c */
-const int64_t *optionOf(const struct socket *socket, int level, int name);
-bool isSet(const struct socket *socket, int level, int name);
 void reportTimers(const struct socket *socket);
 int64_t endOfTransfer(int fd, int name);
 long doSetsockopt(int fd, int level, int name, const void *value, socklen_t size);
 long doGetsockopt(int fd, int level, int name, void *value, socklen_t *size);
 
-/* files.c */
+/* paths.c */
 const char *pathInRun(const char *path);
+void pathOfDescriptor(char *path, int fd);
+long readPathOf(int fd, char *path);
+bool isOfHost(int fd);
+void checkSpecialFile(const struct stat *file, const char *path);
+long doReadlink(int folder, const char *path, char *target, size_t room);
+long doAddWatch(int instance, const char *path, uint32_t events);
+
+/* files.c */
 bool isSameFile(int folder, const char *path, int otherFolder, const char *otherPath);
 _Noreturn void refuseWrite(const char *path);
 long doOpen(int folder, const char *path, int flags, int mode);
 long changeName(long number, union word *words, int folder, const char *path);
 long doRename(int fromFolder, const char *from, int toFolder, const char *to, int flags);
-long changeStatus(long number, union word *words, int folder, const char *path);
-long doLock(long number, int fd, int operation, void *argument);
+long changeStatus(long number, union word *words, int folder, const char *path, int flags);
+
+/* locks.c */
+long doFlock(int fd, int operation);
+long doRecordLock(int fd, int operation, struct flock *lock);
 
 /* file-times.c */
-void markChanged(int folder, const char *path, bool isContent);
+enum change { OF_STATUS, OF_CONTENT, OF_BIRTH };
+void markChanged(const struct stat *file, enum change change);
 long doStat(int folder, const char *path, struct stat *file, int flags);
 long doStatx(int folder, const char *path, int flags, unsigned wanted, struct statx *file);
 long doUtimens(int folder, const char *path, const struct timespec *times, int flags);
@@ -200,7 +232,8 @@ long doGetdents(int fd, char *bytes, size_t room);
 /* disk.c */
 bool isOnDisk(const struct stat *file);
 void countChange(void);
-long doFsync(int fd);
+long doFsync(int fd, bool isDataOnly);
+long doMmap(union word *words);
 long doMsync(uintptr_t address, size_t size, int flags);
 long doFtruncate(int fd, off_t size);
 long emptyOpened(int fd);
@@ -220,11 +253,19 @@ struct mapping {
 };
 struct mapping mappingAt(uintptr_t address);
 
-/* name-journal.c */
-void flushNames(void);
+/* name-journal.c. A missing file has the inode 0. */
+struct nameEdit {
+  struct stat folder;
+  char name[NAME_MAX + 1];
+  struct stat before;
+  struct stat after;
+  bool isKept;
+};
+void beginEdit(struct nameEdit *edit, int folder, const char *path, bool mayRemove);
+void cancelEdit(const struct nameEdit *edit);
+void logEdits(const struct nameEdit *edits, int count, bool isCreation);
+void logFlush(ino_t inode, bool isDataOnly, uint64_t ticket);
 bool isRemoved(const struct stat *file);
-void beginNameChange(int folder, const char *path);
-void endNameChange(bool hasChanged, int fromFolder, const char *from);
 
 /* machine.c */
 long doGetrandom(void *bytes, size_t size);

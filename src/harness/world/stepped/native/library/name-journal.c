@@ -1,86 +1,88 @@
 /*
- * Logs the creations, renames and removals that are not durable yet, so that name-undo.ts can undo the last of them at a power loss.
- * As in ext4, any flush makes all of them durable. Without the file JOURNAL, each is durable at once.
+ * Logs the creations, renames and removals of files, and the flushes that follow them. name-undo.ts decides from this log which names
+ * survive a power loss. An entry is two strings: a letter with numbers, and a name.
  */
 #include "library.h"
 
-/* Each entry is three strings: the path, the earlier path of a renamed file, and where the file that had the path is kept. */
 #define JOURNAL OWN "/names"
-#define REMOVED OWN "/removed/"
+/* A file that has lost its last name gets one in here, because the removal may be undone. */
+#define KEPT OWN "/kept/"
 /* A full journal is written out. */
-enum { MOST_CHANGES = 4096 };
+enum { MOST_JOURNAL_BYTES = 1 << 20, MOST_KEPT_BYTES = 256 << 20 };
 
-static void pathOfRemoved(char *path, int index) {
-  sprintf(path, REMOVED "%d", index);
+static void pathOfKept(char *path, ino_t inode) {
+  sprintf(path, KEPT "%lu", (unsigned long)inode);
 }
 
-void flushNames(void) {
-  if (shared->nameChanges == 0) return;
-  char path[64];
-  for (int index = 0; index < shared->nameChanges; index++) {
-    pathOfRemoved(path, index);
-    sys(SYS_unlinkat, AT_FDCWD, path, 0);
-  }
-  shared->nameChanges = 0;
-  sys(SYS_truncate, JOURNAL, 0);
-}
-
-/* Returns false for a path outside of the disk, or in /tmp. */
-static bool resolve(char *whole, int folder, const char *path) {
-  char link[32] = "/proc/self/cwd";
-  if (folder != AT_FDCWD) sprintf(link, "/proc/self/fd/%d", folder);
-  long size = path[0] == '/' ? 0 : sys(SYS_readlinkat, AT_FDCWD, link, whole, PATH_MAX - 1);
-  if (size < 0) return false;
-  snprintf(whole + size, PATH_MAX - size, "%s%s", size > 0 ? "/" : "", path);
-  return !strncmp(whole, HOME "/", strlen(HOME "/")) && strncmp(whole, OWN, strlen(OWN));
-}
-
-/* The journal keeps a link to a removed file. This bit says that the program must not count that link. */
+/* The program must not count the journal's link. */
 bool isRemoved(const struct stat *file) {
-  return isOnDisk(file) && file->st_mode & S_ISVTX;
+  char path[64];
+  if (shared->keptBytes == 0 || !isOnDisk(file) || file->st_nlink != 1) return false;
+  pathOfKept(path, file->st_ino);
+  return sys(SYS_faccessat, AT_FDCWD, path, F_OK) == 0;
 }
 
-static struct {
-  bool isLogged;
-  bool isUndoable;
-  char path[PATH_MAX];
-  char removed[64];
-  mode_t mode;
-} pending;
-
-/* Call it before the name changes, and `endNameChange` afterwards. */
-void beginNameChange(int folder, const char *path) {
-  pending.isLogged = path && sys(SYS_faccessat, AT_FDCWD, JOURNAL, F_OK) == 0 && resolve(pending.path, folder, path);
-  pending.isUndoable = true;
-  pending.removed[0] = 0;
-  if (shared->nameChanges == MOST_CHANGES) flushNames();
-  struct stat old;
-  if (!pending.isLogged || sys(SYS_newfstatat, folder, path, &old, AT_SYMLINK_NOFOLLOW) != 0) return;
-  pending.isUndoable = S_ISREG(old.st_mode) && old.st_nlink == 1;
-  if (!pending.isUndoable) return;
-  pending.mode = old.st_mode;
-  pathOfRemoved(pending.removed, shared->nameChanges);
-  sys(SYS_unlinkat, AT_FDCWD, pending.removed, 0);
-  pending.isUndoable = sys(SYS_linkat, folder, path, AT_FDCWD, pending.removed, 0) == 0;
+/* Call it before the name changes. If the path is wrong, that change will fail. */
+void beginEdit(struct nameEdit *edit, int folder, const char *path, bool mayRemove) {
+  static char parent[PATH_MAX];
+  *edit = (struct nameEdit){ 0 };
+  size_t size = path ? strnlen(path, PATH_MAX) : 0;
+  if (size == 0 || size == PATH_MAX) return;
+  strcpy(parent, path);
+  while (size > 1 && parent[size - 1] == '/') parent[--size] = 0;
+  char *slash = strrchr(parent, '/');
+  char *name = slash ? slash + 1 : parent;
+  if (strlen(name) > NAME_MAX) return;
+  strcpy(edit->name, name);
+  sys(SYS_newfstatat, folder, parent, &edit->before, AT_SYMLINK_NOFOLLOW);
+  *name = 0;
+  sys(SYS_newfstatat, folder, slash ? parent : ".", &edit->folder, 0);
+  if (!mayRemove || edit->before.st_nlink != 1 || edit->before.st_dev != shared->disk) return;
+  char kept[64];
+  pathOfKept(kept, edit->before.st_ino);
+  /* This fails in /tmp and /run, which are other mounts. A power loss does not change them. */
+  edit->isKept = sys(SYS_linkat, folder, path, AT_FDCWD, kept, 0) == 0;
 }
 
-/* `from` is the earlier name of a renamed file, or NULL. A change that cannot be undone makes all changes so far durable. */
-void endNameChange(bool hasChanged, int fromFolder, const char *from) {
-  static char earlier[PATH_MAX];
-  if (!pending.isLogged) return;
-  earlier[0] = 0;
-  bool isUndoable = pending.isUndoable && (!from || resolve(earlier, fromFolder, from));
-  if (pending.removed[0] && !(hasChanged && isUndoable)) sys(SYS_unlinkat, AT_FDCWD, pending.removed, 0);
-  if (!hasChanged) return;
-  if (!isUndoable) return flushNames();
-  if (pending.removed[0]) sys(SYS_fchmodat, AT_FDCWD, pending.removed, pending.mode | S_ISVTX);
-  struct iovec parts[] = {
-    { pending.path, strlen(pending.path) + 1 },
-    { earlier, strlen(earlier) + 1 },
-    { pending.removed, strlen(pending.removed) + 1 },
-  };
+void cancelEdit(const struct nameEdit *edit) {
+  char kept[64];
+  pathOfKept(kept, edit->before.st_ino);
+  if (edit->isKept) sys(SYS_unlinkat, AT_FDCWD, kept, 0);
+}
+
+/* `keptBytes` is the size of the files that this entry keeps. */
+static void append(const char *entry, size_t size, int64_t keptBytes) {
   long journal = sys(SYS_openat, AT_FDCWD, JOURNAL, O_WRONLY | O_APPEND | O_CLOEXEC);
-  if (sys(SYS_writev, journal, parts, COUNT(parts)) < 0) refuse("has no memory or descriptor left for its disk");
+  long earlierBytes = sys(SYS_lseek, journal, 0, SEEK_END);
+  if (sys(SYS_write, journal, entry, size) != (long)size) refuse("has no memory or descriptor left for its disk");
   sys(SYS_close, journal);
-  shared->nameChanges++;
+  shared->keptBytes = (earlierBytes > 0 ? shared->keptBytes : 0) + keptBytes;
+  bool isFull = earlierBytes > MOST_JOURNAL_BYTES || shared->keptBytes > MOST_KEPT_BYTES;
+  if (isFull) askHarness(DISK, NAMES_FULL, 0, NULL, 0);
+}
+
+/* The edits are one atomic change. A rename has two. */
+void logEdits(const struct nameEdit *edits, int count, bool isCreation) {
+  char entry[2 * (NAME_MAX + 128)];
+  size_t size = 0;
+  int64_t keptBytes = 0;
+  if (edits->folder.st_dev != shared->disk) return;
+  shared->changes++;
+  for (const struct nameEdit *one = edits; one < edits + count; one++) {
+    markChanged(&one->folder, OF_CONTENT);
+    markChanged(&one->before, OF_STATUS);
+    markChanged(&one->after, isCreation ? OF_BIRTH : OF_STATUS);
+    if (one->isKept) keptBytes += 1 + 512 * one->before.st_blocks;
+    size += 1 + sprintf(entry + size, "%c %lu %lu %lu %u %lu %u%c%s", isCreation ? 'c' : 'e', shared->changes, one->folder.st_ino,
+                        one->before.st_ino, one->before.st_mode, one->after.st_ino, one->after.st_mode, 0, one->name);
+  }
+  append(entry, size, keptBytes);
+}
+
+/* The flush covers the changes up to the ticket. */
+void logFlush(ino_t inode, bool isDataOnly, uint64_t ticket) {
+  char entry[64];
+  struct stat journal;
+  if (sys(SYS_newfstatat, AT_FDCWD, JOURNAL, &journal, 0) != 0 || journal.st_size == 0) return;
+  append(entry, 1 + sprintf(entry, "%c %lu %lu%c", isDataOnly ? 'd' : 'f', ticket, inode, 0), 0);
 }

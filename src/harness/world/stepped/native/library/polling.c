@@ -7,6 +7,17 @@
 /* All descriptors that this process has added to its own epoll instances. */
 static struct interest ofEpoll;
 
+/* By descriptor: what this process has last given to `epoll_ctl`. */
+static struct epoll_event registered[MOST_FILES];
+
+/* The Unix socket behind a TCP socket hangs up at the same moments, but does not have its errors. */
+static int asOfTcp(int fd, int ready, int wanted) {
+  const struct socket *socket = ready & POLLHUP ? socketOf(fd) : NULL;
+  if (!socket) return ready;
+  if (socket->state == IS_STOPPED || socket->state == IS_FRESH) return POLLHUP | (wanted & (POLLOUT | POLLWRNORM));
+  return (ready & ~POLLERR) | (socket->error != 0 ? POLLERR : 0);
+}
+
 static void watchFor(int fd, bool isOutput, struct interest *interest) {
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0) return;
@@ -43,7 +54,9 @@ static long pollUntil(struct pollfd *fds, nfds_t count, struct wait *wait) {
 }
 
 long doPoll(struct pollfd *fds, nfds_t count, int64_t endUs, const uint64_t *mask) {
-  return pollUntil(fds, count, &(struct wait){ .endUs = endUs, .mask = mask });
+  long result = pollUntil(fds, count, &(struct wait){ .endUs = endUs, .mask = mask });
+  for (nfds_t at = 0; result > 0 && at < count; at++) fds[at].revents = asOfTcp(fds[at].fd, fds[at].revents, fds[at].events);
+  return result;
 }
 
 bool isReady(int fd, int events) {
@@ -96,6 +109,7 @@ long doSelect(int count, fd_set *reads, fd_set *writes, fd_set *errors, int64_t 
 
 long doEpollCtl(int instance, int operation, int fd, struct epoll_event *wanted) {
   long result = sys(SYS_epoll_ctl, instance, operation, fd, wanted);
+  if (result == 0 && fd < MOST_FILES) registered[fd] = operation == EPOLL_CTL_DEL ? (struct epoll_event){ 0 } : *wanted;
   if (result != 0 || operation == EPOLL_CTL_DEL) return result;
   watch(fd, wanted->events, &ofEpoll);
   /* Another thread may already wait for this instance. */
@@ -114,6 +128,15 @@ static void sortEvents(struct epoll_event *events, int count) {
   }
 }
 
+/* An event does not name its descriptor, so that is found by its data. */
+static void correctEvent(struct epoll_event *event) {
+  for (int fd = 0; event->events & EPOLLHUP && fd < MOST_FILES; fd++) {
+    if (registered[fd].events == 0 || registered[fd].data.u64 != event->data.u64 || !socketOf(fd) || !isReady(fd, 0)) continue;
+    event->events = asOfTcp(fd, event->events, registered[fd].events);
+    return;
+  }
+}
+
 long doEpollWait(int instance, struct epoll_event *events, int most, int64_t endUs, const uint64_t *mask) {
   struct wait wait = { .endUs = endUs, .mask = mask };
   long result = 0;
@@ -125,6 +148,7 @@ long doEpollWait(int instance, struct epoll_event *events, int most, int64_t end
     result = awaitChange(&wait);
     ME->isInEpoll = false;
   }
+  for (int at = 0; at < result; at++) correctEvent(&events[at]);
   sortEvents(events, result);
   return endPolling(&wait, result);
 }

@@ -80,6 +80,7 @@ long interrupt(void) {
   if (allocationsLeft > 0) {
     sleepFor(randomMagnitude(60, 6));
   } else if (allocationsGiven == LONG_ALLOCATIONS) {
+    useProcessor(LONG_US);
     sleepFor(LONG_US);
   } else {
     sleepFor(randomMagnitude(LEAST_HANDOVER_US, 2));

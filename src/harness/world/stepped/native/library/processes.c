@@ -23,6 +23,7 @@ long doClone(unsigned long flags, const void *joined) {
   *child = (struct slot){
     .parent = flags & CLONE_THREAD ? ME->parent : ME->pid,
     .isDue = true,
+    .borrowsMemory = flags & CLONE_VM && !(flags & CLONE_THREAD),
     .wakeUs = NEVER,
     .joined = flags & CLONE_CHILD_CLEARTID ? joined : NULL,
     .resumeAt = ME->resumeAt,
@@ -84,6 +85,7 @@ void finishClone(ucontext_t *context) {
 /* `execve` has ended all other threads of the process, and has released a parent that called `vfork`. */
 void finishExec(void) {
   releaseVforkParent(ME->pid);
+  ME->borrowsMemory = false;
   EACH_SLOT(one) {
     if (one->pid == ME->pid && one != ME) one->pid = one->tid = 0;
   }

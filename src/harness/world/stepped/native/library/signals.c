@@ -42,6 +42,7 @@ long doSigaction(int number, const struct kernelAction *action, struct kernelAct
     if (before) *before = (struct kernelAction){ .handler = SIG_DFL };
     return 0;
   }
+  if (number == SIGSEGV) return setFaultAction(action, before);
   struct kernelAction allowed;
   if (action) {
     allowed = *action;
@@ -70,6 +71,7 @@ long doSigsuspend(const uint64_t *mask) {
 }
 
 long doSigtimedwait(const uint64_t *wanted, siginfo_t *info, const struct timespec *limit) {
+  if (!isValidTime(limit)) return -EINVAL;
   struct wait wait = { .endUs = endAfter(limit) };
   for (;;) {
     long result = sys(SYS_rt_sigtimedwait, wanted, info, &AT_ONCE, sizeof *wanted);

@@ -43,13 +43,13 @@ long doSocket(int family, int type, int protocol) {
   int plainType = type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC);
   bool isKnown = (family == AF_INET || family == AF_INET6) && (plainType == SOCK_STREAM || plainType == SOCK_DGRAM);
   if (!isKnown) refuse("calls socket with the family %d and the type %d", family, plainType);
-  if (protocol != 0 && protocol != IPPROTO_TCP && protocol != IPPROTO_UDP) return -EPROTONOSUPPORT;
+  if (protocol != 0 && protocol != (plainType == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP)) return -EPROTONOSUPPORT;
   long fd = sys(SYS_socket, AF_UNIX, type, 0);
   if (fd < 0) return fd;
   for (int left = LAST_OWN_ID - FIRST_OWN_ID; left >= 0; left--) {
     int id = shared->lastId < FIRST_OWN_ID || shared->lastId == LAST_OWN_ID ? FIRST_OWN_ID : shared->lastId + 1;
     shared->lastId = id;
-    if (shared->sockets[id].isHeld || !bindTo(fd, id)) continue;
+    if (shared->sockets[id].isHeld || isChosenPort(id) || !bindTo(fd, id)) continue;
     shared->sockets[id] = (struct socket){ .family = family, .type = plainType };
     if (family == AF_INET) shared->sockets[id].local.address = mapped(INADDR_ANY);
     return fd;
@@ -75,7 +75,7 @@ static void writeEndpoint(const struct socket *socket, struct endpoint endpoint,
   *size = whole;
 }
 
-static bool isWildcard(const struct in6_addr *address) {
+bool isWildcard(const struct in6_addr *address) {
   return IN6_IS_ADDR_UNSPECIFIED(address) || (IN6_IS_ADDR_V4MAPPED(address) && address->s6_addr32[3] == INADDR_ANY);
 }
 
@@ -86,28 +86,11 @@ static bool isLoopback(const struct in6_addr *address) {
 }
 
 /* The name of a socket is free when all processes have closed it. */
-static bool isOpen(int id) {
+bool isOpen(int id) {
   long trial = sys(SYS_socket, AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   bool isFree = bindTo(trial, id);
   sys(SYS_close, trial);
   return !isFree;
-}
-
-static bool covers(const struct socket *wide, const struct in6_addr *address) {
-  const struct in6_addr *own = &wide->local.address;
-  if (!isWildcard(own)) return IN6_ARE_ADDR_EQUAL(own, address);
-  if (IN6_IS_ADDR_V4MAPPED(own)) return IN6_IS_ADDR_V4MAPPED(address);
-  return !IN6_IS_ADDR_V4MAPPED(address) || !isSet(wide, IPPROTO_IPV6, IPV6_V6ONLY);
-}
-
-static bool isInUse(const struct socket *socket) {
-  for (int at = 0; at < shared->listenerCount; at++) {
-    const struct socket *other = &shared->sockets[shared->listeners[at]];
-    if (other->local.port != socket->local.port) continue;
-    if (isSet(socket, SOL_SOCKET, SO_REUSEPORT) && isSet(other, SOL_SOCKET, SO_REUSEPORT)) continue;
-    if ((covers(socket, &other->local.address) || covers(other, &socket->local.address)) && isOpen(idOf(other))) return true;
-  }
-  return false;
 }
 
 static long bindLocal(int fd, const struct sockaddr *address, socklen_t size) {
@@ -127,7 +110,8 @@ long doBind(int fd, const struct sockaddr *address, socklen_t size) {
   bool isOwn = isWildcard(wanted) || isLoopback(wanted) || IN6_ARE_ADDR_EQUAL(wanted, &shared->address);
   if (!isOwn) return -EADDRNOTAVAIL;
   if (bound.local.port == 0) bound.local.port = idOf(socket);
-  if (isInUse(&bound)) return -EADDRINUSE;
+  else if (isPortTaken(socket, bound.local)) return -EADDRINUSE;
+  else noteChosenPort(socket);
   socket->local = bound.local;
   return 0;
 }
@@ -137,14 +121,17 @@ long doListen(int fd, int backlog) {
   struct socket *socket = socketOf(fd);
   if (!socket) return sys(SYS_listen, fd, backlog);
   if (socket->state == IS_LISTENING) return 0;
+  if (socket->type == SOCK_DGRAM) return -EOPNOTSUPP;
+  if (socket->state == IS_STOPPED || socket->state == IS_REFUSED) refuse("listens on a socket again after a shutdown or a failure");
+  if (socket->state != IS_FRESH) return -EINVAL;
   if (socket->local.port == 0) socket->local.port = idOf(socket);
-  long result = isInUse(socket) ? -EADDRINUSE : sys(SYS_listen, fd, MOST_FILES);
+  long result = socket->local.port != idOf(socket) && isPortTaken(socket, socket->local) ? -EADDRINUSE : sys(SYS_listen, fd, MOST_FILES);
   if (result != 0) return result;
   if (shared->listenerCount == MOST_LISTENERS) refuse("listens at too many ports");
   shared->listeners[shared->listenerCount++] = idOf(socket);
   socket->state = IS_LISTENING;
   socket->isHeld = true;
-  emit(LISTEN, idOf(socket), isSet(socket, IPPROTO_IPV6, IPV6_V6ONLY), &socket->local, sizeof socket->local);
+  emit(LISTEN, idOf(socket), socket->sharing.isOnlyV6, &socket->local, sizeof socket->local);
   return 0;
 }
 
@@ -199,8 +186,9 @@ long doConnect(int fd, const struct sockaddr *address, socklen_t size) {
     return sys(SYS_connect, fd, address, size);
   }
   if (socket->type == SOCK_DGRAM && address->sa_family == AF_UNSPEC) return sys(SYS_connect, fd, address, size);
-  if (socket->state == IS_CONNECTED || socket->state == IS_LISTENING) return -EISCONN;
-  if (socket->state == IS_REFUSED && socket->error == 0) refuse("connects a socket again after a failure");
+  if (socket->state == IS_CONNECTED || socket->state == IS_LISTENING || socket->state == IS_ENDED) return -EISCONN;
+  bool hasFailed = socket->state == IS_STOPPED || (socket->state == IS_REFUSED && socket->error == 0);
+  if (hasFailed) refuse("connects a socket again after a shutdown or a failure");
   bool isFirst = socket->state == IS_FRESH;
   if (isFirst) {
     long result = readEndpoint(socket, address, size, &socket->peer);
@@ -215,10 +203,12 @@ long doConnect(int fd, const struct sockaddr *address, socklen_t size) {
 }
 
 long doAccept(int fd, struct sockaddr *address, socklen_t *size, int flags) {
-  while (!isReady(fd, POLLIN)) {
-    long result = awaitReady(fd, POLLIN);
-    if (result != 0) return result;
-  }
+  int isListening = false;
+  long result = sys(SYS_getsockopt, fd, SOL_SOCKET, SO_ACCEPTCONN, &isListening, &(socklen_t){ sizeof isListening });
+  while (result == 0 && isListening && !isReady(fd, POLLIN)) result = awaitReady(fd, POLLIN);
+  if (result != 0) return result;
+  const struct socket *listener = socketOf(fd);
+  if (listener && listener->state == IS_STOPPED) return -EINVAL;
   long accepted = sys(SYS_accept4, fd, NULL, NULL, flags);
   if (accepted < 0) return accepted;
   struct socket *socket = socketOf(accepted);
@@ -232,12 +222,41 @@ long doAccept(int fd, struct sockaddr *address, socklen_t *size, int flags) {
   return accepted;
 }
 
+/* The connections that the program has not accepted are reset. */
+static void stopListening(int fd, struct socket *listener) {
+  while (isReady(fd, POLLIN)) {
+    long accepted = sys(SYS_accept4, fd, NULL, NULL, 0);
+    if (accepted < 0) refuse("has no descriptor left to shut down a listening socket");
+    socketOf(accepted)->resetsAtClose = true;
+    sys(SYS_close, accepted);
+  }
+  listener->state = IS_STOPPED;
+  sys(SYS_shutdown, fd, SHUT_RDWR);
+}
+
+static bool isConnected(const struct socket *socket) {
+  return socket->state == IS_CONNECTED && !(socket->hasShut && socket->hasPeerShut);
+}
+
+long doShutdown(int fd, int how) {
+  struct socket *socket = socketOf(fd);
+  if (!socket || socket->type == SOCK_DGRAM || how < SHUT_RD || how > SHUT_RDWR) return sys(SYS_shutdown, fd, how);
+  if (socket->state == IS_CONNECTING) refuse("shuts down a socket while it connects");
+  if (socket->state == IS_LISTENING) {
+    if (how != SHUT_WR) stopListening(fd, socket);
+    return 0;
+  }
+  if (!isConnected(socket)) return -ENOTCONN;
+  socket->hasShut |= how != SHUT_RD;
+  return sys(SYS_shutdown, fd, how);
+}
+
 /* `getsockname` or `getpeername` */
 long doGetName(long number, int fd, struct sockaddr *address, socklen_t *size) {
   struct socket *socket = socketOf(fd);
   if (!socket) return sys(number, fd, address, size);
-  bool isConnected = socket->type == SOCK_DGRAM ? idAt(SYS_getpeername, fd) >= 0 : socket->state == IS_CONNECTED;
-  if (number == SYS_getpeername && !isConnected) return -ENOTCONN;
+  bool hasPeer = socket->type == SOCK_DGRAM ? idAt(SYS_getpeername, fd) >= 0 : isConnected(socket);
+  if (number == SYS_getpeername && !hasPeer) return -ENOTCONN;
   writeEndpoint(socket, number == SYS_getpeername ? socket->peer : socket->local, address, size);
   return 0;
 }

@@ -27,7 +27,7 @@ static struct itimerspec stateOf(const struct timer *timer) {
 /* Without `given` it only reads the timer. */
 long doTimerSettime(int id, int flags, const struct itimerspec *given, struct itimerspec *before) {
   struct timer *timer = findTimer(id);
-  if (!timer) return -EINVAL;
+  if (!timer || (given && !(isValidTime(&given->it_value) && isValidTime(&given->it_interval)))) return -EINVAL;
   if (before) *before = stateOf(timer);
   if (!given) return 0;
   timer->intervalUs = usOf(&given->it_interval);
@@ -43,6 +43,8 @@ long doSetitimer(int which, const struct itimerval *given, struct itimerval *bef
     TIMEVAL_TO_TIMESPEC(&given->it_value, &wanted.it_value);
     TIMEVAL_TO_TIMESPEC(&given->it_interval, &wanted.it_interval);
   }
+  bool isValid = !given || (isValidTime(&wanted.it_value) && isValidTime(&wanted.it_interval));
+  if (which < ITIMER_REAL || which > ITIMER_PROF || !isValid) return -EINVAL;
   /* The other two timers count processor time, and computing takes none. */
   if (which == ITIMER_REAL) {
     if (!findTimer(OF_SETITIMER)) addTimer(OF_SETITIMER, CLOCK_MONOTONIC, SIGALRM);
@@ -58,7 +60,8 @@ long doSetitimer(int which, const struct itimerval *given, struct itimerval *bef
 long doAlarm(unsigned seconds) {
   struct itimerval before;
   doSetitimer(ITIMER_REAL, &(struct itimerval){ .it_value = { seconds, 0 } }, &before);
-  return before.it_value.tv_sec + (before.it_value.tv_usec > 0);
+  struct timeval left = before.it_value;
+  return left.tv_sec + (left.tv_usec >= 500000 || (left.tv_sec == 0 && left.tv_usec > 0));
 }
 
 long doTimerCreate(int clock, const struct sigevent *event, int *id) {

@@ -18,13 +18,20 @@ static struct iovec partAt(const struct iovec *parts, size_t offset) {
   return (struct iovec){ (char *)parts->iov_base + offset, parts->iov_len - offset };
 }
 
+/* After the peer's FIN, a reset does not show in a read. */
+static long endOfStream(int fd, long result) {
+  const struct socket *socket = socketOf(fd);
+  if (socket && socket->hasDroppedBytes) refuse("reads bytes that have arrived after shutdown(SHUT_RD)");
+  return socket && socket->error == EPIPE ? 0 : takeError(fd, result);
+}
+
 static long receive(int fd, struct msghdr *message, int flags) {
   for (;;) {
     struct msghdr attempt = *message;
     long result = sys(SYS_recvmsg, fd, &attempt, flags | MSG_DONTWAIT);
     if (result >= 0) *message = attempt;
     if (result > 0) beginServing(false);
-    if (result == 0 || result == -ECONNRESET) return takeError(fd, result);
+    if (result == 0 || result == -ECONNRESET) return endOfStream(fd, result);
     if (result == -EINVAL && socketOf(fd)) return -ENOTCONN;
     if (result != -EAGAIN) return result;
     if (flags & MSG_DONTWAIT) {
@@ -52,6 +59,8 @@ long doRecvmsg(int fd, struct msghdr *message, int flags) {
   while ((size_t)size < sizeOf(message->msg_iov, message->msg_iovlen)) {
     struct iovec rest = partAt(message->msg_iov, size);
     long more = receive(fd, &(struct msghdr){ .msg_iov = &rest, .msg_iovlen = 1 }, flags & ~MSG_WAITALL);
+    /* The next call reports the error. */
+    if (socket && socket->state == IS_ENDED && more < 0) socket->error = -more;
     if (more <= 0) break;
     size += more;
   }
@@ -84,14 +93,15 @@ static long readRandom(const struct iovec *parts, int count) {
 long doPread(int fd, const struct iovec *parts, int count, off_t offset) {
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
-  return isRandomDevice(&file) ? readRandom(parts, count) : sys(SYS_preadv, fd, parts, count, offset);
+  if (isRandomDevice(&file)) return readRandom(parts, count);
+  return count == 1 ? sys(SYS_pread64, fd, parts->iov_base, parts->iov_len, offset) : sys(SYS_preadv, fd, parts, count, offset);
 }
 
 long doRead(int fd, const struct iovec *parts, int count) {
   if (fd == TERMINAL_IN_FD) return useTerminal(fd, parts, count);
   struct stat file;
   if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
-  if (sizeOf(parts, count) == 0) return 0;
+  if (sizeOf(parts, count) == 0) return sys(SYS_read, fd, parts, 0);
   if (S_ISSOCK(file.st_mode)) return receive(fd, &(struct msghdr){ .msg_iov = (void *)parts, .msg_iovlen = count }, 0);
   if (isRandomDevice(&file)) return readRandom(parts, count);
   /* Reading the wrong end of a pipe is an error, but that end never becomes readable. */
@@ -148,9 +158,7 @@ static long writeToPipe(int fd, const struct iovec *parts, int count) {
   return size;
 }
 
-/* RWF_HIPRI is only a hint. */
-long doPreadv2(int fd, const struct iovec *parts, int count, off_t offset, int options) {
-  if (options & ~RWF_HIPRI) refuse("calls preadv2 with the flags %#x", options);
+long doPreadv2(int fd, const struct iovec *parts, int count, off_t offset) {
   return offset == -1 ? doRead(fd, parts, count) : doPread(fd, parts, count, offset);
 }
 
@@ -160,7 +168,6 @@ long doWrite(int fd, const struct iovec *parts, int count, off_t offset) {
 
 /* The offset -1 means the position of the descriptor. */
 long doPwritev2(int fd, const struct iovec *parts, int count, off_t offset, int options) {
-  if (options & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND)) refuse("calls pwritev2 with the flags %#x", options);
   if (offset < -1) return -EINVAL;
   if (fd == TERMINAL_OUT_FD) return useTerminal(fd, parts, count);
   struct stat file;

@@ -15,21 +15,21 @@ const char *loaderPath;
 
 static const int HARMLESS[] = {
   /* Memory */
-  SYS_mmap, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_brk, SYS_madvise, SYS_mincore, SYS_membarrier, SYS_memfd_create,
+  SYS_munmap, SYS_mprotect, SYS_mremap, SYS_brk, SYS_madvise, SYS_mincore, SYS_membarrier, SYS_memfd_create,
   SYS_mlock, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_shmget, SYS_shmat, SYS_shmctl, SYS_shmdt,
   /* The process itself */
   SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack, SYS_exit_group, SYS_set_robust_list, SYS_set_tid_address, SYS_rseq,
-  SYS_getpid, SYS_gettid, SYS_getppid, SYS_getpgid, SYS_setpgid, SYS_getsid, SYS_setsid, SYS_pidfd_open, SYS_prctl, SYS_capget,
+  SYS_getpid, SYS_gettid, SYS_getppid, SYS_getpgid, SYS_setpgid, SYS_getsid, SYS_setsid, SYS_pidfd_open, SYS_capget,
   SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getresuid, SYS_getresgid, SYS_setuid, SYS_setgid, SYS_setreuid, SYS_setregid,
   SYS_setresuid, SYS_setresgid, SYS_prlimit64, SYS_getrlimit, SYS_setrlimit, SYS_umask, SYS_chdir, SYS_fchdir, SYS_getcwd,
   SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min, SYS_sched_get_priority_max,
   /* Descriptors and files */
-  SYS_close, SYS_dup, SYS_pipe2, SYS_socketpair, SYS_shutdown, SYS_eventfd2, SYS_signalfd4, SYS_epoll_create1, SYS_ioctl,
-  SYS_lseek, SYS_fadvise64, SYS_readahead, SYS_sync_file_range, SYS_readlinkat, SYS_faccessat,
+  SYS_close, SYS_dup, SYS_pipe2, SYS_socketpair, SYS_eventfd2, SYS_signalfd4, SYS_epoll_create1,
+  SYS_lseek, SYS_fadvise64, SYS_readahead, SYS_sync_file_range,
   SYS_getxattr, SYS_lgetxattr, SYS_fgetxattr, SYS_listxattr, SYS_llistxattr, SYS_flistxattr,
-  SYS_inotify_init1, SYS_inotify_add_watch, SYS_inotify_rm_watch,
+  SYS_inotify_init1, SYS_inotify_rm_watch,
 #ifdef __x86_64__
-  SYS_arch_prctl, SYS_getpgrp, SYS_pipe, SYS_epoll_create, SYS_access, SYS_readlink, SYS_inotify_init,
+  SYS_arch_prctl, SYS_getpgrp, SYS_pipe, SYS_epoll_create, SYS_inotify_init,
 #endif
 };
 
@@ -66,6 +66,20 @@ static void allowLoader(void) {
   }
 }
 
+/* `mmap` is harmless, unless the program can change a file through it. */
+static void allowMappings(void) {
+  size_t arguments = offsetof(struct seccomp_data, args);
+  load(offsetof(struct seccomp_data, nr));
+  add(BPF_JMP | BPF_JEQ, SYS_mmap, 0, 7);
+  load(arguments + 2 * sizeof(uint64_t));
+  add(BPF_JMP | BPF_JSET, PROT_WRITE, 0, 4);
+  load(arguments + 3 * sizeof(uint64_t));
+  add(BPF_JMP | BPF_JSET, MAP_ANONYMOUS, 2, 0);
+  add(BPF_JMP | BPF_JSET, MAP_SHARED, 0, 1);
+  add(BPF_RET, SECCOMP_RET_TRAP, 0, 0);
+  add(BPF_RET, SECCOMP_RET_ALLOW, 0, 0);
+}
+
 static void installFilter(void) {
   load(offsetof(struct seccomp_data, arch));
   add(BPF_JMP | BPF_JEQ, FILTER_ARCH, 1, 0);
@@ -73,6 +87,7 @@ static void installFilter(void) {
   decideByPlace(GATE, CLONE_GATE + CALL_BYTES, SECCOMP_RET_ALLOW);
   decideByPlace(GATE, GATE + sizeof GATE_CODE, SECCOMP_RET_TRAP);
   allowLoader();
+  allowMappings();
   /* `close` is harmless, except for Umpire's own descriptors. */
   load(offsetof(struct seccomp_data, nr));
   add(BPF_JMP | BPF_JEQ, SYS_close, 0, 4);
@@ -97,6 +112,7 @@ static void handleCall(UNUSED int signal, siginfo_t *info, void *given) {
   union word words[6];
   for (int at = 0; at < 6; at++) words[at].number = ARGUMENT(context, at);
   long result = perform(info->si_syscall, words);
+  if (shared->logsCalls) logCall(info->si_syscall, words, result);
   pauseHeap(info->si_syscall == SYS_getdents64 && result > 0);
   if (result == RESTART) PROGRAM_COUNTER(context) -= CALL_BYTES;
   else if (result != REDIRECTED) RESULT(context) = result;
@@ -106,10 +122,10 @@ static void handleCall(UNUSED int signal, siginfo_t *info, void *given) {
 __attribute__((visibility("hidden"))) void returnFromHandler(void);
 __asm__(".text; nop; .hidden returnFromHandler; .globl returnFromHandler; returnFromHandler: " SIGRETURN_CODE);
 
-static void installHandler(void) {
+void installHandler(int number, void *handler, unsigned long flags, uint64_t mask) {
   enum { HAS_RESTORER = 0x04000000 };
-  struct kernelAction action = { handleCall, SA_SIGINFO | HAS_RESTORER, returnFromHandler, ~0UL };
-  sys(SYS_rt_sigaction, SIGSYS, &action, NULL, sizeof action.mask);
+  struct kernelAction action = { handler, flags | SA_SIGINFO | HAS_RESTORER, returnFromHandler, mask };
+  sys(SYS_rt_sigaction, number, &action, NULL, sizeof action.mask);
 }
 
 static void findLoader(void) {
@@ -127,14 +143,16 @@ __attribute__((constructor)) static void begin(void) {
   memcpy(gate, GATE_CODE, sizeof GATE_CODE);
   __builtin___clear_cache(gate, gate + sizeof GATE_CODE);
   mprotect(gate, sizeof GATE_CODE, PROT_READ | PROT_EXEC);
-  shared = mmap((void *)(GATE + (1 << 20)), sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, SHARED_FD, 0);
+  shared = (void *)sys(SYS_mmap, GATE + (1 << 20), sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, SHARED_FD, 0);
   findLoader();
   replaceKernelClock();
-  replaceClockOfRedis();
-  installHandler();
+  installHandler(SIGSYS, handleCall, 0, ~0UL);
   if (shared->hasFilter) finishExec();
   else installFilter();
   shared->hasFilter = true;
+  replaceCounter();
+  /* The kernel gives each program 16 random bytes, which some use as a seed. */
+  doGetrandom((void *)getauxval(AT_RANDOM), 16);
   sys(SYS_rt_sigprocmask, SIG_SETMASK, &ME->mask, NULL, sizeof ME->mask);
   /* This looks up the program's `free` now. After a failed lookup of the program, `dlsym` would call `free` itself. */
   free(NULL);

@@ -42,11 +42,11 @@ void sleepFor(int64_t us) {
   chooseInterruption();
 }
 
-/* Waits until the harness has dealt with the records so far. That takes no simulated time. */
-void awaitHarness(void) {
-  ME->awaited = AWAITS_HARNESS;
-  while (ME->awaited) park(NEVER);
-  chooseInterruption();
+/* Sends a record, and waits until the harness has dealt with it. No simulated time passes, and no other thread runs. */
+void askHarness(enum kind kind, int id, double value, const void *bytes, size_t size) {
+  emit(kind, id, value, bytes, size);
+  shared->isAsking = true;
+  park(NEVER);
 }
 
 /* No thread of the machine runs until the harness has killed it. */

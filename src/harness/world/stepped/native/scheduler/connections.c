@@ -7,12 +7,18 @@ static struct connection {
   bool isFull;
   /* The program has ended its direction. */
   bool isShut;
+  /* It did so before its peer, so the connection will be in TIME_WAIT on this machine. */
+  bool hasEndedFirst;
+  /* NULL if the port of the connection is its id. */
+  struct portUse *use;
   /* The program may send so many more bytes. */
   int64_t credit;
 } connections[IDS];
 
 /* The data of an event in READERS_FD is the number of a bit of `interest`, or one of these. */
 enum { OF_WRITERS = 1 << 20, OF_CONNECTION = 1 << 21 };
+
+static const int64_t TIME_WAIT_US = 60000000;
 
 static int exchangeFd;
 static char buffer[2 * SOCKET_BYTES];
@@ -48,21 +54,44 @@ static void watch(int id, int operation) {
   epoll_ctl(READERS_FD, operation, one->fd, &wanted);
 }
 
+/* Connections with the same local address and options share an entry. Otherwise the entry that has ended first is used again. */
+static struct portUse *usePort(const struct socket *socket) {
+  struct portUse *chosen = NULL;
+  for (struct portUse *use = shared->portUses; use < shared->portUses + MOST_PORTS; use++) {
+    bool isSame = use->local.port == socket->local.port && IN6_ARE_ADDR_EQUAL(&use->local.address, &socket->local.address);
+    if (isSame && !memcmp(&use->sharing, &socket->sharing, sizeof use->sharing)) {
+      use->connections++;
+      return use;
+    }
+    if (use->connections == 0 && (!chosen || use->untilUs < chosen->untilUs)) chosen = use;
+  }
+  if (!chosen) fail("has connections at too many ports", 0);
+  *chosen = (struct portUse){ socket->local, socket->sharing, .connections = 1 };
+  return chosen;
+}
+
 void addConnection(int id, int fd, int64_t credit) {
   connections[id] = (struct connection){ .fd = fd, .credit = credit };
+  const struct socket *socket = &shared->sockets[id];
+  if (socket->local.port != 0 && socket->local.port != id) connections[id].use = usePort(socket);
   setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){ SOCKET_BYTES }, sizeof(int));
   watch(id, EPOLL_CTL_ADD);
 }
 
-static void closeConnection(int id) {
-  close(connections[id].fd);
-  connections[id].fd = 0;
+static void closeConnection(int id, bool isReset) {
+  struct connection *one = &connections[id];
+  if (one->use) one->use->connections--;
+  if (one->use && one->hasEndedFirst && !isReset) one->use->untilUs = shared->nowUs + TIME_WAIT_US;
+  close(one->fd);
+  one->fd = 0;
   shared->sockets[id].isHeld = false;
 }
 
 static void reportClose(int id, bool isReset) {
-  emit(CLOSE, id, isReset || shared->sockets[id].resetsAtClose, NULL, 0);
-  closeConnection(id);
+  const struct socket *socket = &shared->sockets[id];
+  isReset |= socket->resetsAtClose && !(socket->hasShut && socket->hasPeerShut);
+  emit(CLOSE, id, isReset, NULL, 0);
+  closeConnection(id, isReset);
 }
 
 void closeAllConnections(void) {
@@ -97,6 +126,7 @@ static void takeBytes(int id, uint32_t events) {
     one->isFull = false;
   }
   if (size < 0 && errno != EAGAIN) return reportClose(id, true);
+  if (size == 0 && !one->isShut) one->hasEndedFirst = !shared->sockets[id].hasPeerShut;
   if (size == 0 && isClosed) return reportClose(id, false);
   if (size == 0 && !one->isShut) {
     emit(SHUT, id, 0, NULL, 0);
@@ -146,7 +176,7 @@ void forgetClosedListeners(void) {
   for (int at = shared->listenerCount - 1; at >= 0; at--) {
     if (trialFd == 0) trialFd = newSocket();
     int id = shared->listeners[at];
-    if (!bindTo(trialFd, id)) continue;
+    if (shared->sockets[id].state == IS_LISTENING && !bindTo(trialFd, id)) continue;
     close(trialFd);
     trialFd = 0;
     shared->sockets[id].isHeld = false;
@@ -165,7 +195,7 @@ struct opening {
 
 void openConnection(struct record order, const char *bytes) {
   struct opening opening = { 0 };
-  memcpy(&opening, bytes, order.size);
+  memcpy(&opening, bytes, order.size < sizeof opening ? order.size : sizeof opening);
   struct socket *accepted = &shared->sockets[order.id];
   *accepted = shared->sockets[opening.listener];
   accepted->state = IS_CONNECTED;
@@ -190,7 +220,10 @@ static void giveBytes(int id, const char *bytes, size_t size) {
   struct connection *one = &connections[id];
   ssize_t taken = send(one->fd, bytes, size, MSG_NOSIGNAL);
   /* After SHUT_RD, TCP still accepts bytes, but a Unix socket never will. */
-  if (taken < 0 && errno == EPIPE) taken = size;
+  if (taken < 0 && errno == EPIPE) {
+    shared->sockets[id].hasDroppedBytes = true;
+    taken = size;
+  }
   emit(TAKEN, id, taken < 0 ? 0 : taken, NULL, 0);
   one->isFull = taken < (ssize_t)size;
   if (one->isFull) watch(id, EPOLL_CTL_MOD);
@@ -209,11 +242,12 @@ void serveConnection(struct record order, const char *bytes) {
       one->credit += order.value;
       return watch(order.id, EPOLL_CTL_MOD);
     case SHUT:
+      seen->hasPeerShut = true;
       shutdown(one->fd, SHUT_WR);
       return;
     case CLOSE:
       seen->error = order.value;
-      if (seen->state == IS_CONNECTING) seen->state = IS_REFUSED;
-      return closeConnection(order.id);
+      seen->state = seen->state == IS_CONNECTING ? IS_REFUSED : IS_ENDED;
+      return closeConnection(order.id, order.value != 0);
   }
 }

@@ -30,6 +30,15 @@ static void bindFolder(const char *own, const char *place) {
   require(mkdir(own, 0700) == 0 && mount(own, place, NULL, MS_BIND, NULL) == 0, "cannot get its folders");
 }
 
+/* Covers /proc and /sys with folders in which the harness writes a few fixed files. The dynamic loader needs /proc/self/exe. */
+static void hideHost(void) {
+  const char *lack = "cannot get its folders";
+  require(mkdir(HOST_PROC, 0700) == 0 && mount("/proc", HOST_PROC, NULL, MS_BIND | MS_REC, NULL) == 0, lack);
+  bindFolder(OWN "/root/proc", "/proc");
+  require(symlink(HOST_PROC "/self", "/proc/self") == 0, lack);
+  if (access("/sys", F_OK) == 0) bindFolder(OWN "/root/sys", "/sys");
+}
+
 /*
  * The host's files are read-only. /tmp and /run are empty folders on the machine's disk, so the sockets of the host's daemons are out
  * of reach. `visible` names the entries of those two folders that the program needs.
@@ -43,7 +52,10 @@ static void mountDisk(char **visible) {
     trees[count] = syscall(OPEN_TREE, AT_FDCWD, visible[count], CLONE_TREE | RECURSIVE | O_CLOEXEC);
   }
   require(mount("umpire", HOME, "tmpfs", MS_NOATIME, "mode=700") == 0 && chdir(HOME) == 0, "needs user namespaces");
-  require(mkdir(OWN, 0700) == 0 && mkdir(OWN "/undo", 0700) == 0, "cannot get its folders");
+  const char *folders[] = { OWN, OWN "/undo", OWN "/kept", OWN "/mapped", OWN "/watched", OWN "/root" };
+  for (size_t at = 0; at < COUNT(folders); at++) require(mkdir(folders[at], 0700) == 0, "cannot get its folders");
+  require(mknod(OWN "/names", S_IFREG | 0600, 0) == 0, "cannot get its folders");
+  hideHost();
   bindFolder(OWN "/tmp", "/tmp");
   if (access("/run", F_OK) == 0) bindFolder(OWN "/run", "/run");
   for (int at = 0; at < count; at++) {

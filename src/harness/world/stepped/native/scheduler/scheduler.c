@@ -8,15 +8,12 @@
 #include <arpa/inet.h>
 #include <sched.h>
 #include <sys/eventfd.h>
-#include <time.h>
 
-enum { SLICE_MS = 100, MOST_TURNS = 1000000, UPTIME_SECONDS = 1000 };
+enum { MOST_TURNS = 1000000, UPTIME_SECONDS = 1000 };
 
 static struct shared memory;
 struct shared *shared = &memory;
-static int limitMs;
-/* These two count within one moment of the simulation. */
-static int waitedMs;
+/* They are counted within one moment of the simulation. */
 static int turns;
 static int firstStatus;
 /* As on real nodes, the standard input is a pipe that stays open and empty. */
@@ -49,7 +46,7 @@ static void passLog(void) {
   for (ssize_t size; (size = pread(LOG_FD, buffer, sizeof buffer, passed)) > 0; passed += size) pass(LOG, 0, buffer, size);
 }
 
-static void fail(const char *what, int error) {
+void fail(const char *what, int error) {
   passLog();
   emit(FAILED, 0, error, what, strlen(what));
   flush();
@@ -91,7 +88,7 @@ static void endMachine(void) {
   memory.slotCount = 0;
   memory.timerCount = 0;
   memory.changesLeft = 0;
-  memory.isHalted = false;
+  memory.isHalted = memory.isAsking = false;
   collectEvents();
   closeAllConnections();
   forgetClosedListeners();
@@ -121,16 +118,6 @@ static void endThread(struct slot *one) {
   freeSlot(one);
 }
 
-static void failAsStuck(int pid) {
-  clockid_t clock;
-  struct timespec used[2] = { 0 };
-  clock_getcpuclockid(pid, &clock);
-  clock_gettime(clock, &used[0]);
-  sleep(1);
-  clock_gettime(clock, &used[1]);
-  fail(memcmp(&used[0], &used[1], sizeof *used) ? "computes for too long" : "waits in a call that Umpire does not know", 0);
-}
-
 /* Returns true when the thread waits again, and false when its process has ended. */
 static bool runThread(struct slot *one) {
   struct pollfd ends[] = { { DONE_FD, POLLIN, 0 }, { endFdOf(one), POLLIN, 0 }, { 0, POLLRDHUP, 0 } };
@@ -138,22 +125,24 @@ static bool runThread(struct slot *one) {
   memory.running = one - memory.slots;
   __atomic_store_n(&one->hasTurn, 1, __ATOMIC_RELEASE);
   syscall(SYS_futex, &one->hasTurn, FUTEX_WAKE, 1, NULL);
+  beginTurn();
   while (poll(ends, COUNT(ends), SLICE_MS) <= 0) {
-    if (!memory.isAtTerminal) waitedMs += SLICE_MS;
-    if (waitedMs > limitMs) failAsStuck(one->pid);
+    if (!memory.isAtTerminal) endSlice();
   }
   if (ends[2].revents) _exit(0);
   return ends[0].revents && eventfd_read(DONE_FD, &(eventfd_t){ 0 }) == 0;
 }
 
-static void giveTurn(struct slot *one) {
-  if (++turns > MOST_TURNS) fail("never comes to rest", 0);
-  if (one->hasSignal) {
-    EACH_SLOT(other) other->isDue |= other->pid == one->pid;
-  }
-  one->isDue = one->hasSignal = false;
+/* The random state when the running thread got its turn. It changes whenever a thread gets on with its program. */
+static uint64_t randomAtTurn;
+
+static void continueTurn(struct slot *one) {
   bool isAlive = runThread(one);
   makeRoom();
+  if (isAlive && memory.isAsking) return;
+  if (!isAlive || memory.random != randomAtTurn) {
+    EACH_SLOT(other) other->isDue |= other->awaitsRelease;
+  }
   if (isAlive) {
     if (one->isEnding) endThread(one);
   } else if (one->pid == memory.slots[0].pid) {
@@ -162,6 +151,16 @@ static void giveTurn(struct slot *one) {
     endProcess(one->pid, one->parent);
   }
   collectEvents();
+}
+
+static void giveTurn(struct slot *one) {
+  if (++turns > MOST_TURNS) fail("never comes to rest", 0);
+  if (one->hasSignal) {
+    EACH_SLOT(other) other->isDue |= other->pid == one->pid;
+  }
+  one->isDue = one->hasSignal = false;
+  randomAtTurn = memory.random;
+  continueTurn(one);
 }
 
 /* Sends the signals of the timers that are due. Returns the time of the next one. */
@@ -193,7 +192,7 @@ static uint64_t rankOf(const struct slot *one) {
 /* Gives turns until all threads wait. Returns the time at which the first one is due. */
 static int64_t settle(void) {
   collectEvents();
-  while (!memory.isHalted) {
+  while (!memory.isHalted && !memory.isAsking) {
     int64_t nextUs = fireTimers();
     struct slot *chosen = NULL;
     EACH_SLOT(one) {
@@ -222,18 +221,19 @@ static char **takeList(char **at) {
   return list;
 }
 
-static void copyList(char *to, char **list) {
-  for (; *list; list++) to = stpcpy(to, *list) + 1;
+static void copyList(char *to, size_t room, char **list) {
+  for (const char *end = to + room; *list; list++) {
+    if (to + strlen(*list) + 2 > end) fail("has too many variables or paths for its start", 0);
+    to = stpcpy(to, *list) + 1;
+  }
   *to = 0;
 }
 
-/* `bytes` has five lists: the working directory, the command, the environment, `unlisted` and `keptVariables`. */
+/* `bytes` has three lists: the working directory, the command and the environment. */
 static _Noreturn void execute(char *bytes, int pipeFd) {
   char *folder = *takeList(&bytes);
   char **command = takeList(&bytes);
   environ = takeList(&bytes);
-  copyList(memory.unlisted, takeList(&bytes));
-  copyList(memory.keptVariables, takeList(&bytes));
   dup2(pipeFd > 0 ? pipeFd : silentInput[0], 0);
   dup2(pipeFd > 0 ? pipeFd : LOG_FD, 1);
   dup2(LOG_FD, 2);
@@ -249,6 +249,8 @@ static _Noreturn void execute(char *bytes, int pipeFd) {
  */
 static void startProgram(struct record order, char *bytes) {
   if (memory.bootUs == 0) memory.bootUs = memory.nowUs - UPTIME_SECONDS * 1000000L;
+  copyList(memory.unlisted, sizeof memory.unlisted, takeList(&bytes));
+  copyList(memory.keptVariables, sizeof memory.keptVariables, takeList(&bytes));
   int pair[2] = { 0 };
   if (order.id != 0) {
     require(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) == 0, "cannot be started");
@@ -293,15 +295,8 @@ static int64_t runUntil(int64_t untilUs) {
       return nextUs;
     }
     memory.nowUs = nextUs;
-    waitedMs = turns = 0;
-  }
-}
-
-static void resumeNeedy(void) {
-  EACH_SLOT(one) {
-    if (one->awaited != AWAITS_HARNESS) continue;
-    one->awaited = NULL;
-    one->isDue = true;
+    turns = 0;
+    beginMoment();
   }
 }
 
@@ -317,11 +312,16 @@ static void serveOrder(struct record order, char *bytes) {
       return;
     case POWER_OFF:
       memory.bootUs = 0;
+      memset(memory.portUses, 0, sizeof memory.portUses);
+      return;
+    case LOG_CALLS:
+      memory.logsCalls = true;
       return;
     case PREPARE:
       memory.isUndisturbed = order.value != 0;
       return;
     case SET_CLOCK:
+      require(order.size == sizeof memory.skew, "has got a wrong order");
       memcpy(&memory.skew, bytes, sizeof memory.skew);
       return;
     case CLOCK:
@@ -330,7 +330,9 @@ static void serveOrder(struct record order, char *bytes) {
       memory.changesLeft = order.value;
       return;
     case PROVIDED:
-      return resumeNeedy();
+      if (!memory.isAsking) return;
+      memory.isAsking = false;
+      return continueTurn(&memory.slots[memory.running]);
     case OPEN:
       return openConnection(order, bytes);
   }
@@ -344,7 +346,8 @@ static void serveStep(struct record step) {
   char *orders = malloc(step.size + 1);
   if (!orders || fread(orders, 1, step.size, stdin) != step.size) _exit(1);
   memory.nowUs = step.value;
-  waitedMs = turns = 0;
+  turns = 0;
+  beginMoment();
   takenBytes = 0;
   int64_t untilUs = 0;
   struct record order;
@@ -378,7 +381,7 @@ static void shareMemory(void) {
 
 int main(int count, char **words) {
   if (count < 4) return 64;
-  limitMs = atoi(words[3]);
+  limitComputing(atoi(words[3]));
   bool hasTerminal = fcntl(4, F_GETFD) >= 0;
   keepAs(TERMINAL_IN_FD, hasTerminal ? 3 : open("/dev/null", O_RDONLY));
   keepAs(TERMINAL_OUT_FD, hasTerminal ? 4 : open("/dev/null", O_WRONLY));
@@ -387,7 +390,9 @@ int main(int count, char **words) {
   beginConnections();
   require(pipe2(silentInput, O_CLOEXEC) == 0, "cannot get its descriptors");
   struct stat home;
-  require(stat(HOME, &home) == 0, "cannot get its folders");
+  struct stat pipe;
+  require(stat(HOME, &home) == 0 && fstat(silentInput[0], &pipe) == 0, "cannot get its folders");
+  memory.pipes = pipe.st_dev;
   memory.disk = home.st_dev;
   inet_pton(AF_INET6, words[1], &memory.address);
   snprintf(memory.hostname, sizeof memory.hostname, "%s", words[2]);
