@@ -30,6 +30,8 @@ export interface ProgramMachines extends RandomSimulation, Bootstrapping {
   readonly kind: 'programs';
   /** The number of events so far. It measures the work of the run, whatever the speed of the host. */
   eventCount(): number;
+  /** True if the run was void, because it has found out that it must be simulated in another way. */
+  needsNewRun(): boolean;
   /** For Python nodes. It has to be called before they start. */
   stopInPdb(moment: Moment, stopped: () => void): void;
 }

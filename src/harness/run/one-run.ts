@@ -132,20 +132,9 @@ export function traceHashOf(
   return failure === undefined ? fingerprint.traceHash : null;
 }
 
-function simulate(
-  plan: Plan,
-  workload: Runnable,
-  {
-    makeServer,
-    maxEvents,
-    stepLimitMs = STEP_LIMIT_MS,
-    forks,
-    watch,
-    recorder,
-    wrap,
-    signal,
-  }: SimulatedSettings,
-): Ended {
+function simulate(plan: Plan, workload: Runnable, settings: SimulatedSettings): Ended {
+  const { makeServer, maxEvents, stepLimitMs = STEP_LIMIT_MS } = settings;
+  const { forks, watch, recorder, wrap, signal } = settings;
   if (workload.kind === 'search') return search(new SearchRun(plan, workload), stepLimitMs);
   const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
@@ -167,6 +156,9 @@ function simulate(
     isResumable: machines.kind !== 'programs',
   };
   const failure = driveWatched(driven, () => ended !== undefined, stepLimitMs);
+  // A recorder cannot begin again. Its run repeats one that has been adjusted already.
+  if (machines.kind === 'programs' && machines.needsNewRun() && recorder === undefined)
+    return simulate(plan, workload, settings);
   if (ended !== undefined) return ended;
   return {
     world,

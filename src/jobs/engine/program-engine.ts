@@ -13,6 +13,7 @@ import type { MessageRecorder } from '../../harness/messages/message-trace.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { SERVICES } from '../../harness/support/service-files.ts';
 import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
+import { Adjustments } from '../../harness/world/programs/adjustments.ts';
 import { Audit } from '../../harness/world/programs/audit.ts';
 import type { Aliases } from '../../harness/world/programs/guest.ts';
 import { importModule } from '../../harness/world/programs/loader.ts';
@@ -31,6 +32,7 @@ export function programEngine(
   const watched = new Set<string>();
   let audit: Audit | undefined;
   let world: ProgramWorld | undefined;
+  let adjustments = new Adjustments();
   let refusesLack = false;
   /** The run that records the messages of a violation also keeps the data of its services. */
   let nodeFiles: string | undefined;
@@ -52,6 +54,7 @@ export function programEngine(
       world = new ProgramWorld({
         plan,
         audit,
+        adjustments,
         refusesLack,
         system,
         loadSystem,
@@ -87,12 +90,18 @@ export function programEngine(
 
   function simulate(task: SimulationTask, say?: Say): SimulationRun {
     const { workload } = task.plan;
-    audit = new Audit({ watchesResources: !watched.has(workload) && task.debugging === undefined });
+    const watchesResources = !watched.has(workload) && task.debugging === undefined;
+    const own = new Audit({ watchesResources, adjustments });
+    audit = own;
     try {
       const run = engine.simulate(task, say);
       if (run.result.verdict === 'harness-error') return run;
       if (task.debugging === undefined) watched.add(workload);
-      return audit.failure === undefined ? run : asUnrepeated(run, audit.failure);
+      if (own.failure === undefined) return run;
+      if (!own.hasDifference) return asUnrepeated(run, own.failure);
+      audit = own.withCallLogs();
+      engine.simulate({ ...task, isTwice: true, keep: 'never' });
+      return asUnrepeated(run, [own.failure, audit.differentCall].join(' ').trim());
     } finally {
       audit = undefined;
     }
@@ -107,10 +116,11 @@ export function programEngine(
   }
 
   /**
-   * A run that fails after a program did not get its native addon says nothing about the system. It is repeated to be refused there.
+   * A run that fails after a program did not get its native addon says nothing about the system. It is repeated to be refused there,
+   * which moves the program to a stepped machine if possible.
    * A pass is one of the program's fallback, and says so.
    */
-  function withoutBlame(run: SimulationRun, task: SimulationTask): SimulationRun {
+  function withoutBlame(run: SimulationRun, task: SimulationTask, say?: Say): SimulationRun {
     const { result } = run;
     const lack = world?.lack;
     if (lack === undefined || result.verdict === 'unknown') return run;
@@ -119,20 +129,38 @@ export function programEngine(
       const sentence = `${result.sentence} The program ran without its native addon.`;
       return { ...run, result: { ...result, sentence, reasons: [reason, ...result.reasons] } };
     }
+    return refusingLack(() => simulate(task, say));
+  }
+
+  function refusingLack<T>(work: () => T): T {
     refusesLack = true;
     try {
-      return engine.simulate(task);
+      return work();
     } finally {
       refusesLack = false;
     }
+  }
+
+  function withMovedPrograms(run: SimulationRun): SimulationRun {
+    const notes = Array.from(
+      adjustments.stepped.values(),
+      (refusal) => `run as a real program on the simulated clock, which is slower: ${refusal}`,
+    );
+    return { ...run, result: { ...run.result, reasons: [...run.result.reasons, ...notes] } };
   }
 
   return {
     ...engine,
     simulate(task, say) {
       nodeFiles = undefined;
-      const run = withoutBlame(simulate(task, say), task);
+      adjustments = new Adjustments();
+      const run = withMovedPrograms(withoutBlame(simulate(task, say), task, say));
       return nodeFiles === undefined ? run : { ...run, nodeFiles };
+    },
+    shrink(task, report) {
+      adjustments = new Adjustments();
+      // A violation is never that of a program without its addon.
+      return refusingLack(() => engine.shrink(task, report));
     },
   };
 }

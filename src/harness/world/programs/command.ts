@@ -46,8 +46,22 @@ function wordsOf({ command, files = {} }: NodeProgram): readonly string[] {
 }
 
 /** True if the command only starts Node.js. */
-export function isNodeCommand(node: NodeProgram): boolean {
+function isNodeCommand(node: NodeProgram): boolean {
   return /^(node|tsx)(\.exe)?$/.test(basename(wordsOf(node)[0] ?? ''));
+}
+
+/** Separates the options of Node.js from its other arguments. */
+function partsOf(node: NodeProgram): { readonly options: string[]; readonly argv: string[] } {
+  const argv = wordsOf(node).slice(1);
+  const options: string[] = [];
+  while (argv[0]?.startsWith('-'))
+    options.push(argv.splice(0, argv[0] === '--import' ? 2 : 1).join('='));
+  return { options, argv };
+}
+
+/** True if the command only starts Node.js, with options that the simulation of Node.js has. */
+export function isGuestCommand(node: NodeProgram): boolean {
+  return isNodeCommand(node) && partsOf(node).options.every((option) => IDLE_OPTION.test(option));
 }
 
 export function launchOf(node: NodeProgram): Launch {
@@ -59,18 +73,15 @@ export function launchOf(node: NodeProgram): Launch {
       'Use --world process.',
       why,
     );
-  const [program = '', ...argv] = wordsOf(node);
+  const { options, argv } = partsOf(node);
   if (!isNodeCommand(node))
     throw refused(
       'A node that first started as `node FILE ARGUMENTS` has to start like that again.',
     );
-  let hasHooks = basename(program).startsWith('tsx');
-  while (argv[0]?.startsWith('-')) {
-    const option = argv.splice(0, argv[0] === '--import' ? 2 : 1).join('=');
-    hasHooks ||= option === '--import=tsx';
-    if (!IDLE_OPTION.test(option))
-      throw refused(`A simulation does not have Node's option ${option}.`);
-  }
+  const hasHooks =
+    basename(wordsOf(node)[0] ?? '').startsWith('tsx') || options.includes('--import=tsx');
+  const unknown = options.find((option) => !IDLE_OPTION.test(option));
+  if (unknown !== undefined) throw refused(`A simulation does not have Node's option ${unknown}.`);
   if (cwd !== undefined && argv[0] !== undefined) argv[0] = resolve(cwd, argv[0]);
   const [file = ''] = argv;
   if (!isAbsolute(file) || ![file, `${file}.js`].some((path) => existsSync(path))) {

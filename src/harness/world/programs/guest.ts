@@ -44,7 +44,8 @@ export interface Surroundings extends Stage {
   /** Ends the run without a verdict. The place in the running program is added. */
   fail(what: string, next: string): void;
   /** The same, but the run goes on for a while to find other refusals. */
-  refuse(what: string): void;
+  refuse(what: string, culprit?: Guest): void;
+  noteModule(file: string, digest: string): void;
   /** A program may do without what it did not get. But then a failure of the run cannot be blamed on the system. */
   noteLack(what: string): void;
   /** Told of every effect. `text` is output, which is not in the trace hash because it may hold paths. */
@@ -276,7 +277,7 @@ export class Guest {
     const { message, atUs } = this.#addon ?? {};
     if (message === undefined) return;
     if ((isAtOnce && atUs === this.site.queue.nowUs) || inspect(error).includes('native addon'))
-      this.site.refuse(`${this.options.name} uses ${message}`);
+      this.site.refuse(`${this.options.name} uses ${message}`, this);
   }
 
   /** Ends the run without a verdict if the simulator is the cause of an error. */
@@ -286,7 +287,7 @@ export class Guest {
       error instanceof Error &&
       Reflect.get(error, 'code') === 'ERR_VM_DYNAMIC_IMPORT_CALLBACK_MISSING'
     )
-      this.site.refuse(`${name} uses import() in evaluated text, which cannot be simulated`);
+      this.site.refuse(`${name} uses import() in evaluated text, which cannot be simulated`, this);
     else if (isScript !== true && isOwnError(error))
       this.site.fail(
         `Umpire's own code failed in a call of ${name}: ${error.stack}`,

@@ -72,7 +72,7 @@ function compiledOf(file: string): Compiled {
   if (file.startsWith('data:')) refuse('a module in a data: URL');
   try {
     const compiled = outside(() => compileFile(file));
-    guest().site.sources.set(file, compiled.digest);
+    guest().site.noteModule(file, compiled.digest);
     guest().extensions.follow(compiled.changes);
     return compiled;
   } catch (error) {

@@ -5,14 +5,14 @@ import { endsInCrash, processEnding } from '../../output/last-words.ts';
 import { TERMINATED_EXIT_CODE } from '../real/real-server.ts';
 import { writeTexts } from '../stepped/machine-files.ts';
 import type { Ending, SteppedMachine } from '../stepped/stepped-machine.ts';
-import { isNodeCommand, launchOf } from './command.ts';
+import { isGuestCommand, launchOf } from './command.ts';
 import type { Computer } from './computer.ts';
 import { HOME } from './file-paths.ts';
 import type { ProgramExit } from './guest.ts';
 import { runMain } from './loader.ts';
 import { type PdbRequest, PdbStop } from './python/python.ts';
 import type { Site } from './site.ts';
-import { machineFor, notSimulated, steppedLaunchOf } from './stepped-program.ts';
+import { machineFor, steppedLaunchOf } from './stepped-program.ts';
 import { ask } from './test-process.ts';
 
 /** How far the clocks of a program are from the true time. */
@@ -40,7 +40,9 @@ export interface ProgramHost
 
 /** The program of the first start decides. A stepped machine can run Node.js too, but much more slowly. */
 export function hostFor(site: Site, computer: Computer, first: NodeProgram): ProgramHost {
-  return isNodeCommand(first) ? guestHost(site, computer) : new SteppedHost(site, computer, first);
+  const [file] = isGuestCommand(first) ? launchOf(first).argv : [];
+  const isGuest = file !== undefined && !site.isMoved(computer.options.name, file);
+  return isGuest ? guestHost(site, computer) : new SteppedHost(site, computer, first);
 }
 
 export function guestHost({ queue, epochMs }: Site, computer: Computer): ProgramHost {
@@ -85,12 +87,12 @@ class SteppedHost implements ProgramHost {
 
   constructor(site: Site, computer: Computer, first: NodeProgram) {
     const { name, print, onExit, disk } = computer.options;
-    if (disk === 'strict') throw notSimulated(first, "its system must not have `disk: 'strict'`");
     this.#site = site;
     this.#computer = computer;
     this.#stepped = machineFor(site, first, {
       name,
       machine: computer.machine,
+      disk,
       print,
       onExit: (ending, wasAsked) => {
         const isClean = ending.code === 0 || ending.code === TERMINATED_EXIT_CODE;

@@ -6,7 +6,7 @@ import { required } from '../../../base/assert.ts';
 import { now, type Task, until } from '../../../base/task.ts';
 import type { Fingerprint, ProgramMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
-import { diskRulesOf, programOf } from '../../interfaces/nodes.ts';
+import { diskRulesOf, programOf, simulatedModulesOf } from '../../interfaces/nodes.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
 import type { Links, Retransmissions } from '../../interfaces/questions.ts';
 import type { System } from '../../interfaces/system.ts';
@@ -36,7 +36,7 @@ import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
 import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { whyNoStepper } from '../stepped/stepper.ts';
-import { isNodeCommand, launchOf } from './command.ts';
+import { isGuestCommand, launchOf } from './command.ts';
 import { Computer, type ComputerOptions } from './computer.ts';
 import { patchGlobals } from './globals.ts';
 import type { Guest } from './guest.ts';
@@ -51,7 +51,7 @@ import { TestProcess } from './test-process.ts';
 import { versionsOf } from './versions.ts';
 
 export interface ProgramWorldOptions
-  extends Pick<SiteOptions, 'aliases' | 'audit' | 'refusesLack'> {
+  extends Pick<SiteOptions, 'aliases' | 'audit' | 'refusesLack' | 'adjustments'> {
   readonly recorder?: MessageRecorder | undefined;
   readonly plan: Plan;
   readonly system: System;
@@ -90,7 +90,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
 
   constructor(options: ProgramWorldOptions) {
     super();
-    const { plan, system, aliases, audit, refusesLack, recorder } = options;
+    const { plan, system, aliases, audit, adjustments, refusesLack, recorder } = options;
     const tracer = recorder && new SocketTracer(recorder, system);
     const watch = tracer?.watch;
     const { ports } = system;
@@ -100,6 +100,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       knobs: plan.knobs.simulation,
       aliases,
       audit,
+      adjustments,
+      replacesModules: Object.keys(simulatedModulesOf(system) ?? {}).length > 0,
       refusesLack,
       watch,
       patch: patchGlobals,
@@ -112,6 +114,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       drive: (isDone) => this.#drive(isDone),
       fingerprint: () => this.#fingerprint(),
       onTurn: (listener) => this.#onTurn(listener),
+      needsNewRun: () => adjustments?.needsNewRun === true,
       eventCount: () => this.#site.queue.scheduledCount,
       bootstrap: () => this.#test.bootstrap(),
       stopInPdb: (moment, stopped) => stopInPdb(this.#site, this.#hosts, moment, stopped),
@@ -414,8 +417,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     const { uses, nodes } = this.#options.system;
     if (uses !== undefined || nodes.kind === 'module') return;
     const programs = this.#addresses.map(({ node }) => this.#startsOf(node).first);
-    for (const program of programs.filter(isNodeCommand)) launchOf(program);
-    const other = programs.find((program) => !isNodeCommand(program));
+    for (const program of programs.filter(isGuestCommand)) launchOf(program);
+    const other = programs.find((program) => !isGuestCommand(program));
     const lack = other && whyNoStepper();
     if (other !== undefined && lack !== undefined) throw notSimulated(other, lack);
   }

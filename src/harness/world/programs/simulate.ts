@@ -12,6 +12,7 @@ import {
   UsedServices,
 } from '../../interfaces/used-services.ts';
 import { ASSERTION_MARK, assertionsIn, describeBroken } from '../../output/assertion-line.ts';
+import { Adjustments } from './adjustments.ts';
 import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
@@ -33,7 +34,7 @@ export interface SimulateOptions {
   readonly seed?: string;
   /** Simulated time after which a script fails. Default: one hour. */
   readonly limitMs?: number;
-  /** Real time after which one callback counts as an endless loop. Default: 30 seconds. */
+  /** Processor time after which one callback counts as an endless loop. Default: 30 seconds. */
   readonly callbackLimitMs?: number;
   /** Files that programs get in the place of modules, by the names that they import. */
   readonly simulatedModules?: Readonly<Record<string, string | URL>>;
@@ -136,7 +137,11 @@ async function differenceOf<T>(
   audit: Audit,
 ): Promise<string | undefined> {
   const end = await tryScript(options, script, [], audit);
-  return 'error' in end ? audit.failure : 'a second run of this seed passed.';
+  if (!('error' in end)) return 'a second run of this seed passed.';
+  if (!audit.hasDifference) return audit.failure;
+  const logging = audit.withCallLogs();
+  for (let run = 0; run < 2; run++) await tryScript(options, script, [], logging);
+  return [audit.failure, logging.differentCall].join(' ').trim();
 }
 
 /** Node drains no promises inside a promise reaction, so a run needs a turn of the real event loop. */
@@ -161,26 +166,22 @@ interface ScriptFailure {
 }
 
 /** Runs a script once. The script's own output is added to `printed`. */
-export function tryScript<T>(
+export async function tryScript<T>(
   options: SimulateOptions & { readonly seed: string },
   script: Script<T>,
   printed: string[],
   audit?: Audit,
 ): Promise<ScriptRun<T> | ScriptFailure> {
-  return inNewTurn(() =>
-    runScript(
-      new Site({
-        ...options,
-        knobs: KNOBS,
-        patch: patchGlobals,
-        audit,
-        aliases: new Map(replacements(options.simulatedModules, process.cwd())),
-      }),
-      options,
-      script,
-      printed,
-    ),
-  );
+  const adjustments = audit?.adjustments ?? new Adjustments();
+  const aliases = new Map(replacements(options.simulatedModules, process.cwd()));
+  const own = { knobs: KNOBS, patch: patchGlobals, replacesModules: aliases.size > 0 };
+  const newSite = (): Site => new Site({ ...options, ...own, audit, adjustments, aliases });
+  const earlierLines = printed.length;
+  for (;;) {
+    const end = await inNewTurn(() => runScript(newSite(), options, script, printed));
+    if (!adjustments.needsNewRun) return end;
+    printed.length = earlierLines;
+  }
 }
 
 function runScript<T>(

@@ -7,6 +7,8 @@ import { isInspected } from '../../support/inspector.ts';
 import { endsWithin, STEP_LIMIT_MS } from '../shared/watchdog.ts';
 import type { Machine, WatchSegment } from '../simulation/network.ts';
 import { rangeUs, Stage } from '../simulation/stage.ts';
+import type { CallLogs } from '../stepped/call-logs.ts';
+import type { Adjustments } from './adjustments.ts';
 import type { Audit } from './audit.ts';
 import {
   type Aliases,
@@ -29,7 +31,11 @@ export interface SiteOptions {
   readonly aliases?: Aliases | undefined;
   readonly watch?: WatchSegment | undefined;
   readonly audit?: Audit | undefined;
-  /** Real time after which a callback counts as an endless loop. */
+  /** Without them, a refusal or a busy host ends the run. */
+  readonly adjustments?: Adjustments | undefined;
+  /** The programs get other modules than they import. Only the simulation of Node.js can do that. */
+  readonly replacesModules?: boolean | undefined;
+  /** Processor time after which a callback counts as an endless loop. */
   readonly callbackLimitMs?: number | undefined;
   readonly odd?: ChooseResult | undefined;
   /** A program that does not get something ends the run, also if it could do without. */
@@ -42,15 +48,18 @@ export interface SiteOptions {
 const SLICE_MS = 100;
 /** Real time between the limit and the termination, in which the hooks are turned off. */
 const GRACE_MS = 400;
-/** A callback that had less than this share of its limit as processor time may only have been kept waiting. */
-const STARVED_SHARE = 0.1;
+/** A callback that had less than this share of its limit as processor time has been kept waiting. */
+const STARVED_SHARE = 0.7;
 /** A run goes on for so much simulated time after its first refusal. */
 const AFTER_REFUSAL_US = 5e6;
 const REFUSALS_MAX = 20;
 export const AFTER_REFUSAL =
   'Use umpire test with --world process, or replace the module by simulatedModules.';
 
-const processorMs = (): number => outside(() => process.cpuUsage().user) / 1000;
+function processorMs(): number {
+  const { user, system } = outside(() => process.threadCpuUsage());
+  return (user + system) / 1000;
+}
 
 function withPlace(what: string): string {
   const place = runningGuest() && outside(placeInProgram);
@@ -74,6 +83,7 @@ export class Site extends Stage implements Surroundings {
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;
+  readonly callLogs: CallLogs | undefined;
   readonly databaseLatencyUs: readonly [number, number];
   /** The first thing that a program did not get, and may have needed. */
   lack: string | undefined;
@@ -82,8 +92,10 @@ export class Site extends Stage implements Surroundings {
   readonly #options: SiteOptions;
   /** Several processes may meet one refusal. It is listed for the first. */
   readonly #refusals = new Map<string, string>();
+  /** The main files of the Node.js programs that could run on a stepped machine, by the names of their computers. */
+  readonly #movable = new Map<string, string>();
   #failure: string | undefined;
-  #processorMsAtSlice = 0;
+  #processorMsAtProgress = 0;
 
   constructor(options: SiteOptions) {
     super(new RandomStreams(options.seed), options);
@@ -93,15 +105,34 @@ export class Site extends Stage implements Surroundings {
     this.#failure = audit?.failure;
     this.aliases = aliases;
     this.odd = options.odd;
+    options.adjustments?.beginRun();
+    this.callLogs = audit?.callLogs;
   }
 
   fail(what: string, next: string): void {
     this.#failure ??= `${withPlace(what)}. ${next}`;
   }
 
-  refuse(what: string): void {
+  /** Returns true if an earlier run has moved the program to a stepped machine. Otherwise a refusal may still do that. */
+  isMoved(computer: string, file: string): boolean {
+    if (this.#options.replacesModules !== true) this.#movable.set(computer, file);
+    return this.#options.adjustments?.stepped.has(file) === true;
+  }
+
+  noteModule(file: string, digest: string): void {
+    this.sources.set(file, digest);
+    this.#processorMsAtProgress = processorMs();
+  }
+
+  refuse(what: string, culprit = runningGuest()): void {
     if (this.#failure !== undefined || this.#refusals.size === REFUSALS_MAX) return;
     const text = withPlace(what);
+    const file = culprit && this.#movable.get(culprit.options.name);
+    const { adjustments } = this.#options;
+    if (file !== undefined && outside(() => adjustments?.moveToStepped(file, text))) {
+      this.#failure = `${text}. ${AFTER_REFUSAL}`;
+      return;
+    }
     const key = text.slice(text.indexOf(' uses '));
     if (this.#refusals.size === 0) this.queue.after(AFTER_REFUSAL_US, () => this.fail(what, ''));
     if (!this.#refusals.has(key)) this.#refusals.set(key, text);
@@ -123,16 +154,16 @@ export class Site extends Stage implements Surroundings {
   /** Runs until `isDone`, or returns why it cannot. It must not be called in a promise reaction, and only once. */
   override drive(isDone: () => boolean): string | undefined {
     checkInternals();
-    const { audit, callbackLimitMs = STEP_LIMIT_MS, patch } = this.#options;
+    const { audit, adjustments, callbackLimitMs = STEP_LIMIT_MS, patch } = this.#options;
     const isOver = (): boolean => this.#failure !== undefined || isDone();
     const patches = new Patches(runningGuest, (what) => this.refuse(what));
     const hook = audit?.watchResources();
     if (hook !== undefined) this.hooks.add(hook);
-    const limitMs = Math.ceil(callbackLimitMs) + SLICE_MS;
+    const limitMs = Math.ceil(callbackLimitMs * (adjustments?.patience ?? 1)) + SLICE_MS;
     try {
       patch(patches);
       while (!isOver()) {
-        this.#processorMsAtSlice = processorMs();
+        this.#processorMsAtProgress = processorMs();
         this.hooks.deadlineMs = isInspected() ? Infinity : performance.now() + limitMs;
         if (endsWithin(limitMs + GRACE_MS, () => this.#slice(isOver))) continue;
         const culprit = runningGuest();
@@ -150,7 +181,8 @@ export class Site extends Stage implements Surroundings {
     }
     if (this.#refusals.size > 0)
       this.#failure = `${[...this.#refusals.values()].join('.\n')}. ${AFTER_REFUSAL}`;
-    audit?.endRun(this.#failure);
+    if (adjustments?.needsNewRun === true) audit?.discardRun();
+    else audit?.endRun(this.#failure);
     return this.#failure;
   }
 
@@ -164,15 +196,24 @@ export class Site extends Stage implements Surroundings {
     this.fail(problem, advice);
   }
 
+  /** The time before the last module was loaded does not count, because a large program loads them all in one callback. */
   #failAsEndless(culprit: Guest | undefined): void {
-    const { callbackLimitMs = STEP_LIMIT_MS } = this.#options;
-    const usedMs = Math.round(processorMs() - this.#processorMsAtSlice);
-    if (this.#failure === undefined) this.isStarved = usedMs < STARVED_SHARE * callbackLimitMs;
-    this.fail(
-      `${culprit?.options.name ?? 'the simulation'} did not return to its event loop for ${callbackLimitMs} ms of real time, ${this.when()}`,
-      this.isStarved
-        ? `It had only ${usedMs} ms of processor time: run again on a less busy machine, or look for a call that blocks.`
-        : 'Look for an endless loop, also of promises or ticks.',
-    );
+    if (this.#failure !== undefined) return;
+    const { adjustments, callbackLimitMs = STEP_LIMIT_MS } = this.#options;
+    const usedMs = Math.round(processorMs() - this.#processorMsAtProgress);
+    const what = `${culprit?.options.name ?? 'the simulation'} did not return to its event loop`;
+    this.isStarved = usedMs < STARVED_SHARE * callbackLimitMs;
+    if (this.isStarved) {
+      adjustments?.waitLonger(usedMs / callbackLimitMs);
+      this.fail(
+        `${what} in time, ${this.when()}`,
+        `It had only ${usedMs} ms of processor time: run again on a less busy machine, or look for a call that blocks.`,
+      );
+    } else {
+      this.fail(
+        `${what} for ${callbackLimitMs} ms of processor time, ${this.when()}`,
+        'Look for an endless loop, also of promises or ticks.',
+      );
+    }
   }
 }
