@@ -4,7 +4,10 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { startOrder } from '../../src/harness/world/stepped/launch.ts';
+import { Stepper } from '../../src/harness/world/stepped/stepper.ts';
 import { newFolder } from '../support/stacks/run.ts';
+import { compareSequences } from '../support/stepped/compare-sequences.ts';
 import { PYTHON, runPython, runStepped } from '../support/stepped/run.ts';
 
 const CALLS = join(import.meta.dirname, '../support/stepped/calls.py');
@@ -20,7 +23,79 @@ test('sockets, children, signals and files give what a real kernel gives', async
   const real = execFileSync(PYTHON, ['-B', CALLS], { cwd: newFolder(), encoding: 'utf8' });
   const { lines, exit, failure } = await runStepped({ command: [PYTHON, CALLS] });
   expect([failure, exit?.code, lines]).toEqual([undefined, 0, real.trimEnd().split('\n')]);
-  expect(lines.at(-1)).toBe('cases 30');
+  expect(lines.at(-1)).toBe('cases 46');
+});
+
+test('generated sequences of calls give what a real kernel gives', async () => {
+  const { calls, differences } = await compareSequences(0, 90);
+  expect(differences).toEqual([]);
+  expect(calls).toBeGreaterThan(4000);
+});
+
+test.runIf(process.arch === 'x64')('the time counter and AT_RANDOM follow the seed', async () => {
+  const program = compiled(`#include <stdio.h>
+    #include <sys/auxv.h>
+    #include <x86intrin.h>
+    int main(void) {
+      unsigned processor;
+      unsigned long long start = __rdtsc();
+      while (__rdtscp(&processor) < start + 1000000) {}
+      printf("%llu %lx", start, *(long *)getauxval(AT_RANDOM));
+    }`);
+  const run = async (seed) => (await runStepped({ command: [program] }, { seed })).lines.join();
+  const first = await run('1');
+  expect([first, await run('1')]).toEqual([expect.stringMatching(/^1000\d{9} \w+$/), first]);
+  expect(await run('2')).not.toBe(first);
+});
+
+test('no process, lock or pipe of the host is in reach', async () => {
+  const cwd = newFolder();
+  execFileSync('mkfifo', [join(cwd, 'pipe')]);
+  writeFileSync(join(cwd, 'file'), '');
+  const run = (source) =>
+    runStepped({ command: [PYTHON, '-c', `import fcntl, os; ${source}`], cwd });
+  const listed = await run(`os.chdir('/'); print(os.path.exists('proc/${process.pid}'))`);
+  expect(listed.lines).toEqual(['False']);
+  expect((await run("open('pipe', 'w')")).failure).toContain(
+    'opens pipe, a named pipe of the host',
+  );
+  const locked = await run("fcntl.flock(open('file'), fcntl.LOCK_EX)");
+  expect(locked.failure).toContain(`locks ${cwd}/file, a real file`);
+});
+
+test.each([
+  ['while :; do :; done', 'computes for too long'],
+  ['sleep 60', 'waits in a call that Umpire does not know'],
+  // This takes longer than the limit, as on a busy host, but it hardly uses the processor.
+  ['for step in $(seq 12); do sleep 0.1; done', 'ended'],
+])('the limit of a turn counts processor time: %s', (script, outcome) => {
+  const stepper = new Stepper({ limitMs: 500 });
+  onTestFinished(() => stepper.close());
+  const records = stepper.exchange(0, [startOrder({ command: ['sh', '-c', script] })]);
+  const end = records.find(({ kind }) => kind === 'failed' || kind === 'ended');
+  expect(end.kind === 'failed' ? `${end.bytes}` : end.kind).toBe(outcome);
+});
+
+test.each([
+  ['kill', 0, 'EADDRINUSE'],
+  ['kill', 1, 'bound'],
+  ['losePower', 0, 'bound'],
+])('after a %s, a server with SO_REUSEADDR of %i gets %s', async (fault, reuses, outcome) => {
+  const source = `import errno, os, socket, time
+server = socket.socket()
+server.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, ${reuses})
+try: server.bind(('127.0.0.1', 7000))
+except OSError as error: exit(errno.errorcode[error.errno])
+if os.path.exists('/tmp/served'): exit('bound')
+open('/tmp/served', 'w')
+server.listen()
+client = socket.create_connection(server.getsockname())
+server.accept()[0].close()
+client.recv(1)
+print('served')
+time.sleep(60)`;
+  const onLine = (line, { host, restart }) => line === 'served' && host[fault](restart);
+  expect((await runPython(source, { onLine })).lines).toEqual(['served', outcome]);
 });
 
 test('a seed decides all values, whatever is in the caches of Python', async () => {
@@ -123,6 +198,13 @@ test.each([
     'loads libm.so.6 with RTLD_DEEPBIND',
   ],
   ['os.pwritev(1, [b"x"], 0, os.RWF_NOWAIT)', 'makes the system call pwritev2 with RWF_NOWAIT'],
+  ['socket.socket().recv(1, socket.MSG_OOB)', 'makes the system call recvfrom with MSG_OOB'],
+  [
+    'socket.socket().setsockopt(6, 13, b"bbr")',
+    'makes the system call setsockopt with TCP_CONGESTION',
+  ],
+  ['__import__("fcntl").fcntl(0, 1024)', 'makes the system call fcntl with F_SETLEASE'],
+  ['__import__("fcntl").ioctl(0, 0x5452)', 'makes the system call ioctl with FIOASYNC'],
   ['os.openpty()', 'opens the device /dev/ptmx'],
   ['socket.getaddrinfo("bank.example", 80)', 'looks up bank.example, a host outside'],
   ['socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 9))', 'sends a UDP datagram'],
@@ -137,7 +219,9 @@ test('a thread that overfills the outbox ends the run', async () => {
   const source = `import socket
 server = socket.create_server(('127.0.0.1', 0))
 client = socket.create_connection(server.getsockname())
-for _ in range(100_000):
+for name in [socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL, socket.TCP_KEEPCNT, socket.TCP_USER_TIMEOUT]:
+    client.setsockopt(socket.IPPROTO_TCP, name, 9)
+for _ in range(70_000):
     client.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)`;
   expect((await runPython(source)).failure).toContain('makes too many calls on its sockets');
 });
@@ -233,29 +317,6 @@ test.each([
     left.add((await runPython(REWRITE(flush), { seed, onLine })).lines[2]);
   expect([...left]).toEqual(expect.arrayContaining(expected));
   expect(left.has('')).toBe(expected.includes(''));
-});
-
-test.each([
-  ['pass', ['new', 'old']],
-  ["os.fsync(os.open('data', os.O_RDONLY))", ['new']],
-])('a power loss after a rename and `%s` leaves %j', async (flush, expected) => {
-  const source = `import os, time
-if os.path.exists('data/file'):
-    print(open('data/file').read())
-else:
-    for name, text in [('data/file', 'old'), ('data/draft', 'new')]:
-        file = os.open(name, os.O_WRONLY | os.O_CREAT)
-        os.write(file, text.encode())
-        os.fsync(file)
-    replaced = os.open('data/file', os.O_RDONLY)
-    os.rename('data/draft', 'data/file')
-    ${flush}
-    print('links', os.fstat(replaced).st_nlink)
-    time.sleep(60)`;
-  const onLine = (line, { host, restart }) => line === 'links 0' && host.losePower(restart);
-  const left = new Set();
-  for (const seed of seeds(8)) left.add((await runPython(source, { seed, onLine })).lines[1]);
-  expect([...left].sort()).toEqual(expected);
 });
 
 test.each([

@@ -74,6 +74,15 @@ export const powerLossCases = [
       ],
       left: ['YbcdX'],
     },
+    { title: 'a write through a mapping', steps: [['map', 0, 'X']], left: ['Xbcd', 'abcd'] },
+    {
+      title: 'a write through a mapping after msync',
+      steps: [
+        ['mapped', 0, 'X'],
+        ['map', 1, 'Y'],
+      ],
+      left: ['XYcd', 'Xbcd'],
+    },
     {
       title: 'a flushed file that gets its name later',
       steps: [['unnamed'], ['write', 0, 'X'], ['flush'], ['link']],
@@ -85,4 +94,41 @@ export const powerLossCases = [
       left: ['', 'X'],
     },
   ].map((one) => ({ ...one, isOfLinux: true })),
+];
+
+/**
+ * What a power loss may leave of the names in a folder. At first it durably has the files `a` and `b`, the link `l` to `a`, and the
+ * folder `d` with the file `d/c`. Each file contains its first name. A step is a function of `node:fs`, or:
+ *
+ *   ['create', name]    ['fsync', name]    ['fdatasync', name]
+ *
+ * An outcome lists how the names differ from the first ones. `ordered` and `strict` have all possible outcomes, and the first is that of
+ * a power loss that keeps nothing without a flush. Without `strict`, both are the same.
+ */
+export const nameCases = [
+  { steps: ['create x'], ordered: ['', '+x='] },
+  { steps: ['create x', 'fdatasync x'], ordered: ['+x='], strict: ['', '+x='] },
+  { steps: ['create x', 'fsync a'], ordered: ['', '+x='] },
+  { steps: ['create d/x', 'fsync .'], ordered: ['', '+d/x='] },
+  {
+    steps: ['create d/x', 'unlink b', 'fsync .'],
+    ordered: ['+d/x= -b'],
+    strict: ['-b', '+d/x= -b'],
+  },
+  { steps: ['rename a b', 'fsync b'], ordered: ['+b=a -a'], strict: ['', '+b=a -a'] },
+  { steps: ['rename a b', 'fdatasync b'], ordered: ['', '+b=a -a'] },
+  {
+    steps: ['link a x', 'unlink a'],
+    ordered: ['', '+x=a', '+x=a -a'],
+    strict: ['', '+x=a', '+x=a -a', '-a'],
+  },
+  { steps: ['symlink b m', 'rename m l'], ordered: ['', '+m=>b', '+l=>b'] },
+  {
+    steps: ['unlink d/c', 'rmdir d'],
+    ordered: ['', '-d/c', '-d -d/c'],
+  },
+  {
+    steps: ['rename d e', 'mkdir d'],
+    ordered: ['', '+e/c=d/c +e=/ -d -d/c', '+e/c=d/c +e=/ -d/c'],
+  },
 ];

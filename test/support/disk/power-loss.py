@@ -36,10 +36,11 @@ def take(path, fd, name, first=None, second=None):
     elif name == 'punch':
         mode = FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE
         assert ctypes.CDLL(None).fallocate(fd, mode, ctypes.c_long(0), ctypes.c_long(first)) == 0
-    elif name == 'mapped':
+    elif name in ['map', 'mapped']:
         with mmap.mmap(fd, 0) as mapped:
             mapped[first] = ord(second)
-            mapped.flush()
+            if name == 'mapped':
+                mapped.flush()
     elif name == 'link':
         os.unlink(path)
         os.link(f'/proc/self/fd/{fd}', path, src_dir_fd=os.open('.', os.O_RDONLY), follow_symlinks=True)

@@ -1,6 +1,8 @@
 """Prints what system calls give. The lines have to be the same on a real kernel and in the simulation."""
-import asyncio, concurrent.futures, errno, fcntl, mmap, multiprocessing, os, select, selectors, shutil, signal, socket, sqlite3
-import struct, subprocess, tempfile, threading, time
+import asyncio, concurrent.futures, ctypes, errno, fcntl, mmap, multiprocessing, os, select, selectors, shutil, signal, socket, sqlite3
+import struct, subprocess, sys, tempfile, threading, time
+
+libc = ctypes.CDLL(None, use_errno=True)
 
 
 def outcome(call, *arguments):
@@ -291,11 +293,151 @@ def random_device():
         return len(set(device.read(100000)))
 
 
+def in_child(work):
+    child = os.fork()
+    if child == 0:
+        os._exit(work() or 0)
+    return child
+
+
+def after_child_has(work, then=lambda: None):
+    source, sink = os.pipe()
+    child = in_child(lambda: (work(), os.write(sink, b'x'), then())[2])
+    os.read(source, 1)
+    return child
+
+
+def robust_mutex():
+    mutex = ctypes.byref(ctypes.c_char.from_buffer(mmap.mmap(-1, 4096)))
+    kind = ctypes.create_string_buffer(16)
+    libc.pthread_mutexattr_setpshared(kind, 1)
+    libc.pthread_mutexattr_setrobust(kind, 1)
+    libc.pthread_mutex_init(mutex, kind)
+    after_child_has(lambda: libc.pthread_mutex_lock(mutex), lambda: time.sleep(0.05))
+    return errno.errorcode[libc.pthread_mutex_lock(mutex)]
+
+
+def lock_cycle():
+    one, other = tempfile.TemporaryFile(), tempfile.TemporaryFile()
+    fcntl.lockf(one, fcntl.LOCK_EX)
+    child = after_child_has(lambda: fcntl.lockf(other, fcntl.LOCK_EX), lambda: outcome(fcntl.lockf, one, fcntl.LOCK_EX) is not None)
+    has_failed = outcome(fcntl.lockf, other, fcntl.LOCK_EX) is not None
+    one.close()
+    return has_failed + (os.waitpid(child, 0)[1] >> 8)
+
+
+def lock_of_dead_process():
+    file = tempfile.TemporaryFile()
+    child = after_child_has(lambda: fcntl.lockf(file, fcntl.LOCK_EX), lambda: time.sleep(60))
+    later(0.01, os.kill, child, signal.SIGKILL)
+    return fcntl.lockf(file, fcntl.LOCK_EX)
+
+
+def shared_locks_on_host():
+    with open(sys.executable) as file:
+        return fcntl.flock(file, fcntl.LOCK_SH), fcntl.lockf(file, fcntl.LOCK_SH), outcome(fcntl.lockf, file, fcntl.LOCK_EX)
+
+
+def reset_after_partial_read():
+    client, server = connected()
+    server.send(b'ab')
+    select.select([client], [], [])
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
+    server.close()
+    return client.recv(9, socket.MSG_WAITALL), outcome(client.recv, 9)
+
+
+def shutdown_ends_accept():
+    server = socket.create_server(('127.0.0.1', 0))
+    later(0.01, server.shutdown, socket.SHUT_RDWR)
+    return outcome(server.accept)
+
+
+def chosen_source():
+    with socket.create_server(('127.0.0.1', 0)) as server:
+        client = socket.create_connection(server.getsockname(), source_address=('127.0.0.9', 0))
+        return server.accept()[1] == client.getsockname()
+
+
+def descriptors_in_messages():
+    one, other = socket.socketpair()
+    source, sink = os.pipe()
+    socket.send_fds(one, [b'x'], [sink])
+    os.write(socket.recv_fds(other, 1, 1)[1][0], b'passed')
+    return os.read(source, 9)
+
+
+def remaining_times():
+    limit, left = (ctypes.c_long * 2)(0, 10000), (ctypes.c_long * 2)()
+    libc.select(0, None, None, None, limit)
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    signal.setitimer(signal.ITIMER_REAL, 0.05, 0.05)
+    slept = libc.nanosleep((ctypes.c_long * 2)(900, 0), left), libc.pause(), libc.sigsuspend(bytes(128))
+    signal.setitimer(signal.ITIMER_REAL, 0)
+    return limit[1], slept, 800 < left[0] < 900
+
+
+def timers():
+    timer, state = ctypes.c_void_p(), (ctypes.c_long * 4)()
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])
+    libc.timer_create(time.CLOCK_MONOTONIC, None, ctypes.byref(timer))
+    invalid = libc.timer_settime(timer, 0, (ctypes.c_long * 4)(0, 0, 0, -1), None)
+    libc.timer_settime(timer, 0, (ctypes.c_long * 4)(900, 0, 0, 1000000), None)
+    taken = signal.sigwaitinfo([signal.SIGALRM]).si_code
+    libc.timer_gettime(timer, state)
+    return invalid, taken, state[0], libc.timer_delete(timer), libc.timer_delete(timer)
+
+
+def clocks():
+    start = time.process_time()
+    time.sleep(0.3)
+    return time.process_time() - start < 0.1, outcome(time.clock_gettime, 99), time.clock_getres(time.CLOCK_MONOTONIC) < 1e-5
+
+
+def time_after_mapped_write():
+    file = tempfile.TemporaryFile()
+    file.truncate(4096)
+    before = os.fstat(file.fileno()).st_mtime
+    mmap.mmap(file.fileno(), 0)[0] = 1
+    return os.fstat(file.fileno()).st_mtime >= before
+
+
+def own_process():
+    paths = [f'/proc/{os.getpid()}/stat', '/proc/self/fd', '/proc/999999999']
+    return [(os.access(path, os.F_OK), os.path.exists(path)) for path in paths], os.path.realpath('/proc/self/exe') == os.path.realpath(sys.executable)
+
+
+def watched_files():
+    instance = libc.inotify_init()
+    watches = [libc.inotify_add_watch(instance, path, 0x100) for path in [b'.', b'/usr', b'/no/such']]
+    later(0.01, lambda: open('watched', 'w').close())
+    return watches, os.read(instance, 99)[16:23]
+
+
+def faults():
+    def run(source):
+        return subprocess.run([sys.executable, '-S', '-c', f'import ctypes, faulthandler, os; {source}'], capture_output=True)
+
+    handled = run('faulthandler.enable(); os.system("true"); ctypes.string_at(0)')
+    return run('os.kill(os.getpid(), 11)').returncode, handled.returncode, b'Segmentation fault' in handled.stderr
+
+
+def machine():
+    os.sched_yield()
+    os.chown('.', -1, -1)
+    os.dup2(0, 77)
+    os.closerange(77, 2000)
+    facts = [os.times().user, os.statvfs('.').f_bavail, len(os.sched_getaffinity(0)), os.getpriority(os.PRIO_PROCESS, 0) + 20]
+    return [fact >= 0 for fact in facts], outcome(os.fstat, 77), len(os.getrandom(3)), os.isatty(0)
+
+
 CASES = [
     addresses, refused, port_in_use, unconnected, half_close, bytes_after_shutdown, reset, close_with_unread_bytes, write_after_close,
     timeouts, options, large_transfer, file_to_socket, unix_socket, names, registered_while_waiting, event_loop, child_programs,
     child_timeout, pools, signals, restarted_call, broken_pipe, file_locks, locks_after_rewrite, file_times, large_folder, databases,
-    spinning, random_device,
+    spinning, random_device, robust_mutex, lock_cycle, lock_of_dead_process, shared_locks_on_host, reset_after_partial_read,
+    shutdown_ends_accept, chosen_source, descriptors_in_messages, remaining_times, timers, clocks, time_after_mapped_write, own_process,
+    watched_files, faults, machine,
 ]
 
 if __name__ == '__main__':

@@ -9,7 +9,10 @@ import { Site } from '../../../src/harness/world/programs/site.ts';
 export const PYTHON = process.env.UMPIRE_TEST_PYTHON ?? '/usr/bin/python3';
 
 /** `onLine` gets each line of output with the controls of the machine. The run ends when the program exits by itself. */
-export function runStepped(program, { seed = '1', onLine = (_line, _controls) => {} } = {}) {
+export function runStepped(
+  program,
+  { seed = '1', disk = undefined, onLine = (_line, _controls) => {} } = {},
+) {
   const knobs = { networkLatencyMs: [1, 2], splitPerMille: 0 };
   const site = new Site({ seed, knobs, patch: patchGlobals });
   const lines = [];
@@ -17,6 +20,7 @@ export function runStepped(program, { seed = '1', onLine = (_line, _controls) =>
   const computer = new Computer(site, {
     name: 'node 1',
     hostname: 'n1',
+    disk,
     print(line) {
       lines.push(line);
       onLine(line, { host, restart: () => host.start(program) });

@@ -111,11 +111,12 @@ export class MachineSockets {
     if (chosen === undefined) return undefined;
     const [listener, addresses] = chosen;
     const local = addresses.get(key) as string;
-    const peer = isLoopback(local) ? local : socket.remote.address;
+    const source = dialled.get(socket.dialler)?.[0];
+    const peer = isLoopback(local) ? (source?.address ?? local) : socket.remote.address;
     do this.#lastId = this.#lastId === LAST_ID ? FIRST_ID : this.#lastId + 1;
     while (this.#connections.has(this.#lastId));
     const connection = this.#add(this.#lastId);
-    const peerPort = dialled.get(socket.dialler)?.[0].port ?? this.#lastId;
+    const peerPort = source?.port ?? this.#lastId;
     const numbers = Buffer.from(Uint16Array.of(peerPort, listener).buffer);
     connection.accept(
       socket,
@@ -137,8 +138,7 @@ export class MachineSockets {
       const connection = this.#add(id);
       const key = keyToDial(machine, peer);
       const socket = network.dial(machine, host, key, CONNECT_TIMEOUT_MS, connection);
-      const source = isLoopback(peer.address) ? peer.address : machine.address;
-      dialled.set(socket, [{ address: source, port: id }, peer]);
+      dialled.set(socket, [endpointIn(bytes.subarray(bytes.length / 2)), peer]);
       connection.connect(socket);
     }
   }

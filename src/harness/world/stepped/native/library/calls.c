@@ -53,14 +53,6 @@ static long doCloseRange(unsigned first, unsigned last, int flags) {
   return result;
 }
 
-static long doTruncate(const char *path, off_t size) {
-  long fd = doOpen(AT_FDCWD, path, O_WRONLY | O_CLOEXEC, 0);
-  if (fd < 0) return fd;
-  long result = doFtruncate(fd, size);
-  sys(SYS_close, fd);
-  return result;
-}
-
 static long performOnPath(long number, union word *words) {
   switch (number) {
     case SYS_openat: return doOpen(N(0), P(1), N(2), N(3));

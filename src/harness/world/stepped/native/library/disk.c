@@ -39,20 +39,35 @@ static void append(int log, const void *bytes, size_t size) {
   if (sys(SYS_write, log, bytes, size) < (long)size) refuse("has no memory left for its disk");
 }
 
-/* The descriptor may be open only for writing. */
-static void copyBytes(int log, int fd, off_t from, off_t end) {
+static bool copyFrom(int source, int log, off_t from, off_t end) {
   static char bytes[1 << 20];
-  char path[32];
-  pathOfDescriptor(path, fd);
-  bool isReadable = (sys(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_WRONLY;
-  int source = isReadable ? fd : sys(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
   while (from < end) {
     long size = sys(SYS_pread64, source, bytes, end - from < (off_t)sizeof bytes ? (size_t)(end - from) : sizeof bytes, from);
-    if (size <= 0) refuse("overwrites a file that it may not read");
-    append(log, bytes, size);
+    if (size <= 0 || sys(SYS_write, log, bytes, size) != size) return false;
     from += size;
   }
-  if (!isReadable) closeKeepingLocks(source, fd);
+  return true;
+}
+
+static bool copyFromReopened(int fd, int log, off_t from, off_t end) {
+  char path[32];
+  pathOfDescriptor(path, fd);
+  int source = sys(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
+  bool hasCopied = copyFrom(source, log, from, end);
+  sys(SYS_close, source);
+  return hasCopied;
+}
+
+/* Closing any descriptor of a file releases the record locks of the process. So if there may be some, a child opens the file again. */
+static bool copyBytes(int fd, int log, off_t from, off_t end) {
+  int flags = sys(SYS_fcntl, fd, F_GETFL);
+  if ((flags & O_ACCMODE) != O_WRONLY && !(flags & O_PATH)) return copyFrom(fd, log, from, end);
+  struct flock any = { .l_type = F_WRLCK };
+  if (sys(SYS_fcntl, fd, F_OFD_GETLK, &any) == 0 && any.l_type == F_UNLCK) return copyFromReopened(fd, log, from, end);
+  int status;
+  long child = sys(SYS_clone, 0);
+  if (child == 0) sys(SYS_exit_group, !copyFromReopened(fd, log, from, end));
+  return child > 0 && sys(SYS_wait4, child, &status, __WALL) == child && status == 0;
 }
 
 /* Call it before the change. The entry does no harm if the change then fails. */
@@ -63,7 +78,7 @@ static void logChange(int kind, int fd, const struct stat *file, off_t from, off
   if (replacedSize > 0 && sys(SYS_lseek, log, 0, SEEK_END) + replacedSize > MOST_UNFLUSHED_BYTES) {
     sys(SYS_ftruncate, log, 0);
   } else {
-    if (replacedSize > 0) copyBytes(log, fd, from, replacedEnd);
+    if (replacedSize > 0 && !copyBytes(fd, log, from, replacedEnd)) refuse("overwrites a file that it may not read");
     struct undo entry = { kind, ++shared->changes, from, end, file->st_size, replacedSize };
     append(log, &entry, sizeof entry);
   }
@@ -149,6 +164,16 @@ long doFtruncate(int fd, off_t size) {
   if (sys(SYS_fstat, fd, &file) != 0 || !isOnDisk(&file)) return sys(SYS_ftruncate, fd, size);
   if (size >= 0 && size != file.st_size) logChange(RESIZED, fd, &file, size, file.st_size);
   return noteChanged(&file, sys(SYS_ftruncate, fd, size));
+}
+
+long doTruncate(const char *path, off_t size) {
+  struct stat file = { 0 };
+  long fd = sys(SYS_openat, AT_FDCWD, path, O_PATH | O_CLOEXEC);
+  if (sys(SYS_fstat, fd, &file) == 0 && isOnDisk(&file) && size >= 0 && size != file.st_size) logChange(RESIZED, fd, &file, size, file.st_size);
+  sys(SYS_close, fd);
+  long result = sys(SYS_truncate, path, size);
+  if (result == -EROFS) refuseWrite(path);
+  return noteChanged(&file, result);
 }
 
 /* For O_TRUNC, which also empties a file that is opened only for reading. */

@@ -236,12 +236,10 @@ long doFsync(int fd, bool isDataOnly);
 long doMmap(union word *words);
 long doMsync(uintptr_t address, size_t size, int flags);
 long doFtruncate(int fd, off_t size);
+long doTruncate(const char *path, off_t size);
 long emptyOpened(int fd);
 long doFallocate(int fd, int mode, off_t from, off_t size);
 long writeToDisk(int fd, const struct stat *file, const struct iovec *parts, int count, off_t offset, int options);
-
-/* record-locks.c */
-void closeKeepingLocks(int fd, int writable);
 
 /* mappings.c */
 struct mapping {

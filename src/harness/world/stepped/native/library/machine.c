@@ -15,23 +15,6 @@ long doGetrandom(void *bytes, size_t size) {
   return size;
 }
 
-/* OpenSSL mixes the processor's own counter and random numbers into its generator. */
-REPLACES int RAND_bytes(unsigned char *bytes, int size) {
-  return doGetrandom(bytes, size) == size;
-}
-
-REPLACES int RAND_priv_bytes(unsigned char *bytes, int size) {
-  return doGetrandom(bytes, size) == size;
-}
-
-REPLACES int RAND_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t size, UNUSED unsigned strength) {
-  return doGetrandom(bytes, size) >= 0;
-}
-
-REPLACES int RAND_priv_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t size, UNUSED unsigned strength) {
-  return doGetrandom(bytes, size) >= 0;
-}
-
 /* The C library reads the number of the processor from memory that the kernel updates. */
 REPLACES int sched_getcpu(void) {
   return 0;

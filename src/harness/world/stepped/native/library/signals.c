@@ -5,15 +5,11 @@ static const struct timespec AT_ONCE;
 static const uint64_t IGNORED_BY_DEFAULT = SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT);
 static const uint64_t STOPPING = SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP);
 
-static void setMask(uint64_t mask) {
-  sys(SYS_rt_sigprocmask, SIG_SETMASK, &mask, NULL, sizeof mask);
-}
-
-/* A call with a mask of its own runs the handlers before it returns. */
+/* A call with a mask of its own runs the handlers before it returns. A signal must be pending. */
 static void runHandlers(uint64_t mask) {
   ucontext_t *context = trapped;
-  setMask(mask & BLOCKABLE);
-  setMask(~0UL);
+  mask &= BLOCKABLE;
+  sys(SYS_rt_sigsuspend, &mask, sizeof mask);
   trapped = context;
 }
 

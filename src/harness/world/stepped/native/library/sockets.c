@@ -93,6 +93,11 @@ bool isOpen(int id) {
   return !isFree;
 }
 
+/* Linux could use such a socket again, but the Unix socket behind it is of no further use. */
+static bool isSpent(const struct socket *socket) {
+  return socket->state == IS_STOPPED || socket->state == IS_REFUSED || (socket->state == IS_FRESH && socket->hasShut);
+}
+
 static long bindLocal(int fd, const struct sockaddr *address, socklen_t size) {
   long result = sys(SYS_bind, fd, address, size);
   if (result == -EROFS) refuseWrite(((const struct sockaddr_un *)address)->sun_path);
@@ -102,6 +107,7 @@ static long bindLocal(int fd, const struct sockaddr *address, socklen_t size) {
 long doBind(int fd, const struct sockaddr *address, socklen_t size) {
   struct socket *socket = socketOf(fd);
   if (!socket) return bindLocal(fd, address, size);
+  if (socket->state > IS_CONNECTED || (socket->hasShut && socket->hasPeerShut)) refuse("binds a socket again after its connection has ended");
   struct socket bound = *socket;
   long result = socket->local.port != 0 ? -EINVAL : readEndpoint(socket, address, size, &bound.local);
   if (result != 0) return result;
@@ -122,7 +128,7 @@ long doListen(int fd, int backlog) {
   if (!socket) return sys(SYS_listen, fd, backlog);
   if (socket->state == IS_LISTENING) return 0;
   if (socket->type == SOCK_DGRAM) return -EOPNOTSUPP;
-  if (socket->state == IS_STOPPED || socket->state == IS_REFUSED) refuse("listens on a socket again after a shutdown or a failure");
+  if (isSpent(socket)) refuse("listens on a socket again after a shutdown or a failure");
   if (socket->state != IS_FRESH) return -EINVAL;
   if (socket->local.port == 0) socket->local.port = idOf(socket);
   long result = socket->local.port != idOf(socket) && isPortTaken(socket, socket->local) ? -EADDRINUSE : sys(SYS_listen, fd, MOST_FILES);
@@ -164,7 +170,7 @@ static void beginConnecting(int fd, struct socket *socket) {
   beginServing(false);
   socket->state = IS_CONNECTING;
   socket->isHeld = true;
-  emit(CONNECT, idOf(socket), 0, &socket->peer, sizeof socket->peer);
+  emit(CONNECT, idOf(socket), 0, (struct endpoint[]){ socket->peer, socket->local }, 2 * sizeof socket->peer);
   reportTimers(socket);
 }
 
@@ -187,8 +193,7 @@ long doConnect(int fd, const struct sockaddr *address, socklen_t size) {
   }
   if (socket->type == SOCK_DGRAM && address->sa_family == AF_UNSPEC) return sys(SYS_connect, fd, address, size);
   if (socket->state == IS_CONNECTED || socket->state == IS_LISTENING || socket->state == IS_ENDED) return -EISCONN;
-  bool hasFailed = socket->state == IS_STOPPED || (socket->state == IS_REFUSED && socket->error == 0);
-  if (hasFailed) refuse("connects a socket again after a shutdown or a failure");
+  if (isSpent(socket) && socket->error == 0) refuse("connects a socket again after a shutdown or a failure");
   bool isFirst = socket->state == IS_FRESH;
   if (isFirst) {
     long result = readEndpoint(socket, address, size, &socket->peer);
@@ -246,9 +251,9 @@ long doShutdown(int fd, int how) {
     if (how != SHUT_WR) stopListening(fd, socket);
     return 0;
   }
-  if (!isConnected(socket)) return -ENOTCONN;
-  socket->hasShut |= how != SHUT_RD;
-  return sys(SYS_shutdown, fd, how);
+  long result = isConnected(socket) ? 0 : -ENOTCONN;
+  socket->hasShut |= how != SHUT_RD || socket->state == IS_FRESH;
+  return sys(SYS_shutdown, fd, how) ?: result;
 }
 
 /* `getsockname` or `getpeername` */

@@ -92,9 +92,16 @@ static long readRandom(const struct iovec *parts, int count) {
 
 long doPread(int fd, const struct iovec *parts, int count, off_t offset) {
   struct stat file;
+  if (offset < 0) return -EINVAL;
   if (sys(SYS_fstat, fd, &file) != 0 || isOwnFd(fd)) return -EBADF;
   if (isRandomDevice(&file)) return readRandom(parts, count);
   return count == 1 ? sys(SYS_pread64, fd, parts->iov_base, parts->iov_len, offset) : sys(SYS_preadv, fd, parts, count, offset);
+}
+
+/* Reading the wrong end of a pipe is an error, but that end never becomes readable. */
+static bool mayBlockInRead(int fd) {
+  int flags = sys(SYS_fcntl, fd, F_GETFL);
+  return !(flags & O_NONBLOCK) && (flags & O_ACCMODE) != O_WRONLY;
 }
 
 long doRead(int fd, const struct iovec *parts, int count) {
@@ -104,18 +111,19 @@ long doRead(int fd, const struct iovec *parts, int count) {
   if (sizeOf(parts, count) == 0) return sys(SYS_read, fd, parts, 0);
   if (S_ISSOCK(file.st_mode)) return receive(fd, &(struct msghdr){ .msg_iov = (void *)parts, .msg_iovlen = count }, 0);
   if (isRandomDevice(&file)) return readRandom(parts, count);
-  /* Reading the wrong end of a pipe is an error, but that end never becomes readable. */
-  while (!S_ISREG(file.st_mode) && !isReady(fd, POLLIN) && (sys(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_WRONLY) {
+  while (!S_ISREG(file.st_mode) && !isReady(fd, POLLIN) && mayBlockInRead(fd)) {
     long result = awaitReady(fd, POLLIN);
     if (result != 0) return result;
   }
-  return sys(SYS_readv, fd, parts, count);
+  long result = sys(SYS_readv, fd, parts, count);
+  if (result == -EAGAIN) tick();
+  return result;
 }
 
 static long failToSend(int fd, long result, int flags) {
   struct socket *socket = socketOf(fd);
   if (socket && socket->type == SOCK_DGRAM && result != -EAGAIN) refuse("sends a UDP datagram");
-  if (result == -EPIPE || result == -ECONNRESET || (socket && result == -ENOTCONN)) result = takeError(fd, -EPIPE);
+  if (socket && (result == -EPIPE || result == -ECONNRESET || result == -ENOTCONN)) result = takeError(fd, -EPIPE);
   if (result == -EPIPE && !(flags & MSG_NOSIGNAL)) sys(SYS_tgkill, ME->pid, ME->tid, SIGPIPE);
   return result;
 }
@@ -176,14 +184,20 @@ long doPwritev2(int fd, const struct iovec *parts, int count, off_t offset, int 
   if (offset >= 0 || S_ISREG(file.st_mode)) return sys(SYS_pwritev2, fd, parts, count, offset, 0, options & RWF_APPEND);
   if (S_ISSOCK(file.st_mode)) return doSendmsg(fd, &(struct msghdr){ .msg_iov = (void *)parts, .msg_iovlen = count }, 0);
   bool mayBlock = S_ISFIFO(file.st_mode) && (sys(SYS_fcntl, fd, F_GETFL) & (O_NONBLOCK | O_ACCMODE)) == O_WRONLY;
-  return mayBlock ? writeToPipe(fd, parts, count) : sys(SYS_writev, fd, parts, count);
+  if (mayBlock) return writeToPipe(fd, parts, count);
+  return count == 1 ? sys(SYS_write, fd, parts->iov_base, parts->iov_len) : sys(SYS_writev, fd, parts, count);
 }
 
 /* A short result is allowed, so one piece is enough. */
 long doSendfile(int to, int from, off_t *offset, size_t size) {
   char piece[8192];
+  struct stat target;
+  long result = sys(SYS_fstat, to, &target);
+  /* This checks the descriptors. With a pipe as the target it could wait. */
+  if (result == 0 && !S_ISFIFO(target.st_mode)) result = sys(SYS_sendfile, to, from, offset, 0);
+  if (result != 0) return result;
   off_t start = offset ? *offset : sys(SYS_lseek, from, 0, SEEK_CUR);
-  long result = start < 0 ? -EINVAL : doPread(from, &(struct iovec){ piece, size < sizeof piece ? size : sizeof piece }, 1, start);
+  result = start < 0 ? -EINVAL : doPread(from, &(struct iovec){ piece, size < sizeof piece ? size : sizeof piece }, 1, start);
   if (result > 0) result = doWrite(to, &(struct iovec){ piece, result }, 1, -1);
   if (result > 0 && offset) *offset += result;
   else if (result > 0) sys(SYS_lseek, from, result, SEEK_CUR);

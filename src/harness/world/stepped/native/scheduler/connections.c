@@ -89,7 +89,9 @@ static void closeConnection(int id, bool isReset) {
 
 static void reportClose(int id, bool isReset) {
   const struct socket *socket = &shared->sockets[id];
-  isReset |= socket->resetsAtClose && !(socket->hasShut && socket->hasPeerShut);
+  isReset |= (socket->resetsAtClose || socket->hasDroppedBytes) && !(socket->hasShut && socket->hasPeerShut);
+  /* The peer gets the FIN of an earlier shutdown before the reset. */
+  if (isReset && socket->hasShut && !connections[id].isShut) emit(SHUT, id, 0, NULL, 0);
   emit(CLOSE, id, isReset, NULL, 0);
   closeConnection(id, isReset);
 }
