@@ -128,6 +128,14 @@ test.each([
   expect([last.kind, `${last.bytes}`]).toEqual(['failed', sentence]);
 });
 
+test('a turn may take longer than its limit if it gets little processor time, as on a busy host', () => {
+  const stepper = new Stepper({ limitMs: 1000 });
+  onTestFinished(() => stepper.close());
+  const command = ['sh', '-c', 'for step in $(seq 16); do sleep 0.1; done'];
+  const records = stepper.exchange(0, [startOrder({ command })]);
+  expect(records.map(({ kind }) => kind)).toEqual(['ended', 'idle']);
+});
+
 test.each([
   [{ CC: 'no-such-compiler' }, [], 'needs the C compiler no-such-compiler'],
   [

@@ -4,8 +4,6 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { startOrder } from '../../src/harness/world/stepped/launch.ts';
-import { Stepper } from '../../src/harness/world/stepped/stepper.ts';
 import { newFolder } from '../support/stacks/run.ts';
 import { compareSequences } from '../support/stepped/compare-sequences.ts';
 import { PYTHON, runPython, runStepped } from '../support/stepped/run.ts';
@@ -61,19 +59,6 @@ test('no process, lock or pipe of the host is in reach', async () => {
   );
   const locked = await run("fcntl.flock(open('file'), fcntl.LOCK_EX)");
   expect(locked.failure).toContain(`locks ${cwd}/file, a real file`);
-});
-
-test.each([
-  ['while :; do :; done', 'computes for too long'],
-  ['sleep 60', 'waits in a call that Umpire does not know'],
-  // This takes longer than the limit, as on a busy host, but it hardly uses the processor.
-  ['for step in $(seq 12); do sleep 0.1; done', 'ended'],
-])('the limit of a turn counts processor time: %s', (script, outcome) => {
-  const stepper = new Stepper({ limitMs: 500 });
-  onTestFinished(() => stepper.close());
-  const records = stepper.exchange(0, [startOrder({ command: ['sh', '-c', script] })]);
-  const end = records.find(({ kind }) => kind === 'failed' || kind === 'ended');
-  expect(end.kind === 'failed' ? `${end.bytes}` : end.kind).toBe(outcome);
 });
 
 test.each([

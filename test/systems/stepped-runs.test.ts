@@ -58,3 +58,55 @@ test('a replay says that the project has other files than it had', async () => {
   const { output } = await runUmpire(folder, ['replay', 'store/latest']);
   expect(output).toContain('not as in the stored run: the path or the file names of the project');
 });
+
+/** A test of one node that responds with `expression`. `command` starts `app.mjs`. */
+function application(command, expression, system = '') {
+  const project = newFolder();
+  writeFileSync(
+    join(project, 'app.mjs'),
+    `import { createServer } from 'node:http';
+    import { createRequire } from 'node:module';
+    const require = createRequire(import.meta.url);
+    createServer(async (_, response) => response.end(String(await (${expression}))))
+      .listen(process.env.PORT, process.env.HOST);`,
+  );
+  writeFileSync(
+    join(project, 'test.mjs'),
+    `import { checkUniqueIds } from 'umpire/checker';
+    import { defineSystem, defineWorkload } from 'umpire/harness';
+    const system = defineSystem({ command: '${command}', ${system} });
+    export const workload = defineWorkload(system, {
+      name: 'ids', pauseMs: 100, requests: { generate: { path: '/' } }, check: checkUniqueIds,
+    });`,
+  );
+  return join(project, 'test.mjs');
+}
+
+const BRIEF = `${SIMULATED} --nemesis none --time-limit 1s`;
+const FROM_WORKER = `globalThis.answer ??= new Promise((done) => {
+  new (require('node:worker_threads').Worker)('require("node:worker_threads").parentPort.postMessage(7)', { eval: true }).on('message', done);
+})`;
+
+test('a Node.js program with a worker thread moves to a stepped machine, also in a replay', async () => {
+  const file = application('node app.mjs', FROM_WORKER);
+  const { output, folder } = await runStack(file, `${BRIEF} --shrink-budget 0`);
+  expect(output).toContain('the id "7" was returned');
+  expect(output).toMatch(/run as a real program .* node 1 uses .*Worker/);
+  const replayed = await runUmpire(folder, ['replay', 'store/latest']);
+  expect(replayed.output).toContain('REPLAYED bit by bit');
+});
+
+test('it is refused instead if a real process would ignore `simulatedModules`', async () => {
+  const file = application('node app.mjs', FROM_WORKER, "simulatedModules: { x: './app.mjs' }");
+  expect((await runStack(file, BRIEF)).output).toMatch(/HARNESS ERROR[^]*node 1 uses .*Worker/);
+});
+
+test('when two runs of a seed differ, the first system call that differs is shown', async () => {
+  // The number of a pipe is that of the host's kernel.
+  const leaked = "crypto.randomUUID() + require('node:fs').readlinkSync('/proc/self/fd/0')";
+  const file = application('node --title x app.mjs', leaked);
+  const { output } = await runStack(file, `${BRIEF} --runs 1 --twice 100`);
+  expect(output.replace(/\s+/g, ' ')).toMatch(
+    /first system call that differs is in thread \d+ of node 1: writev?\(".*pipe:\[\d+\].*"\) = \d+ in one run/,
+  );
+});

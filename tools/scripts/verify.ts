@@ -18,6 +18,7 @@ const checks: readonly (readonly [name: string, command: string])[] = [
       .join(' && '),
   ],
   ['format', 'biome ci --colors=off .'],
+  ['C format', 'npm run --silent format:c -- --dry-run --Werror'],
 ];
 
 interface Outcome {

@@ -48,6 +48,8 @@ export interface SimulationRun {
   readonly operations: number;
   readonly simulatedMs: number;
   readonly secondTraceHash?: string | null;
+  /** Where a second run of the plan first differed. */
+  readonly difference?: string;
   readonly recording?: Recording;
   readonly serialized?: SerializedRecording;
   /** See `FinishedRun`. The caller has to hold or remove it. */

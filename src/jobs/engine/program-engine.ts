@@ -112,7 +112,7 @@ export function programEngine(
     if (nodeFiles !== undefined) rmSync(nodeFiles, { recursive: true, force: true });
     nodeFiles = undefined;
     const reasons = [`a replay may differ from this run: ${why}`, ...run.result.reasons];
-    return { ...run, result: { ...run.result, reasons } };
+    return { ...run, difference: why, result: { ...run.result, reasons } };
   }
 
   /**

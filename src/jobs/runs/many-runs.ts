@@ -101,7 +101,9 @@ function generalReasons(many: ManyRuns): Reason[] {
     findings.push([verdict, `Self-check ${item.name}: ${item.text}.`]);
   }
   for (const seed of many.nondeterministic) {
-    findings.push(['not-exercised', `Seed ${seed} gave two different traces.`]);
+    const difference = many.portfolio?.find(({ result }) => result.seed === seed)?.difference;
+    const ending = difference === undefined ? '.' : `: ${difference}`;
+    findings.push(['not-exercised', `Seed ${seed} gave two different traces${ending}`]);
   }
   for (const [verdict, reason] of many.otherReasons) findings.push([verdict, reason]);
   const missed = many.goals.filter(({ count, isOwed }) => isOwed && count === 0);

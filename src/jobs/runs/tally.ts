@@ -18,6 +18,7 @@ export interface PortfolioRun {
   readonly simulatedMs: number;
   /** Present if the plan ran twice. */
   readonly secondTraceHash?: string | null;
+  readonly difference?: string;
 }
 
 /** A run whose recording was kept. */
@@ -134,13 +135,14 @@ export function worthKeeping(
 }
 
 export function portfolioRun(index: number, run: SimulationRun): PortfolioRun {
-  const { result, operations, simulatedMs, secondTraceHash } = run;
+  const { result, operations, simulatedMs, secondTraceHash, difference } = run;
   return {
     index,
     result: index < DETAILED_MAX || result.verdict !== 'pass' ? result : withoutDetails(result),
     operations,
     simulatedMs,
     ...(secondTraceHash === undefined ? {} : { secondTraceHash }),
+    ...(difference === undefined ? {} : { difference }),
   };
 }
 

@@ -36,6 +36,28 @@ test('a sparse file has the bytes of a plain one, and the flushed ones after a t
   }
 });
 
+test('a flush that fails discards its data, so a second flush cannot save it', () => {
+  const files = new FileSystem('ordered', () => 0);
+  const file = files.createFile(files.locate('a'));
+  files.write(file, 0, Buffer.from('old'));
+  files.flush(file);
+  files.write(file, 0, Buffer.from('newer'));
+  files.failure = 'flush';
+  expect(() => files.flush(file)).toThrow('EIO');
+  files.failure = undefined;
+  files.flush(file);
+  expect(Buffer.from(file.data.durableCopy().read(0, 9)).toString()).toBe('old');
+});
+
+test('a flush does not cover a name that is created while it runs', () => {
+  const files = new FileSystem('ordered', () => 0);
+  files.createFile(files.locate('before'));
+  const mark = files.markFlush(files.root);
+  files.createFile(files.locate('during'));
+  files.flush(files.root, false, mark);
+  expect([...files.root.durableEntries.keys()]).toEqual(['before']);
+});
+
 test('the journal is written out before it keeps much more than 256 MiB of removed files', () => {
   const files = new FileSystem('ordered', () => 0);
   const mebibyte = new FileData();

@@ -21,6 +21,11 @@ static int64_t endAfterMs(int ms) {
   return endAfter(ms < 0 ? NULL : &length);
 }
 
+static long doYield(void) {
+  sleepFor(YIELD_US);
+  return 0;
+}
+
 static long zeroed(void *bytes, size_t size) {
   if (bytes) memset(bytes, 0, size);
   return 0;
@@ -178,9 +183,7 @@ static long performOnProcess(long number, union word *words) {
     case SYS_timer_settime: return doTimerSettime(N(0), N(1), P(2), P(3));
     case SYS_timer_gettime: return doTimerSettime(N(0), 0, NULL, P(1));
     case SYS_timer_delete: return doTimerDelete(N(0));
-    case SYS_sched_yield:
-      sleepFor(YIELD_US);
-      return 0;
+    case SYS_sched_yield: return doYield();
 #ifdef __x86_64__
     case SYS_fork: return doClone(0, NULL);
     case SYS_vfork: return doClone(CLONE_VM | CLONE_VFORK, NULL);

@@ -169,7 +169,8 @@ long doFtruncate(int fd, off_t size) {
 long doTruncate(const char *path, off_t size) {
   struct stat file = { 0 };
   long fd = sys(SYS_openat, AT_FDCWD, path, O_PATH | O_CLOEXEC);
-  if (sys(SYS_fstat, fd, &file) == 0 && isOnDisk(&file) && size >= 0 && size != file.st_size) logChange(RESIZED, fd, &file, size, file.st_size);
+  if (sys(SYS_fstat, fd, &file) == 0 && isOnDisk(&file) && size >= 0 && size != file.st_size)
+    logChange(RESIZED, fd, &file, size, file.st_size);
   sys(SYS_close, fd);
   long result = sys(SYS_truncate, path, size);
   if (result == -EROFS) refuseWrite(path);

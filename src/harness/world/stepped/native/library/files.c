@@ -19,7 +19,8 @@ bool isSameFile(int folder, const char *path, int otherFolder, const char *other
 void refuseWrite(const char *path) {
   static char folder[PATH_MAX];
   if (!path || path[0] == '/' || sys(SYS_getcwd, folder, sizeof folder) < 0) folder[0] = 0;
-  refuse("writes to %s%s%s, a real file outside of its simulated disk in $TMPDIR", folder, *folder ? "/" : "", path ? path : "a descriptor");
+  refuse("writes to %s%s%s, a real file outside of its simulated disk in $TMPDIR", folder, *folder ? "/" : "",
+         path ? path : "a descriptor");
 }
 
 /* The record has the path of the file, and that of the program. */

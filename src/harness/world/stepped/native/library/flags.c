@@ -50,9 +50,8 @@ static void checkOption(long call, int level, int name) {
   if (isRead && level == IPPROTO_IP && name == IP_OPTIONS) return;
   ONE_OF("(SOL|IPPROTO)_", level, SOL_SOCKET, IPPROTO_TCP, IPPROTO_IP, IPPROTO_IPV6);
   if (level == SOL_SOCKET) {
-    ONE_OF("SO_", name, SO_REUSEADDR, SO_REUSEPORT, SO_KEEPALIVE, SO_LINGER, SO_SNDBUF, SO_RCVBUF, SO_RCVTIMEO, SO_SNDTIMEO,
-           SO_BROADCAST, SO_OOBINLINE, SO_PRIORITY, SO_TYPE, SO_DOMAIN, SO_PROTOCOL, SO_ACCEPTCONN, SO_ERROR, SO_PEERCRED, SO_PASSCRED,
-           INCOMING_NAPI_ID);
+    ONE_OF("SO_", name, SO_REUSEADDR, SO_REUSEPORT, SO_KEEPALIVE, SO_LINGER, SO_SNDBUF, SO_RCVBUF, SO_RCVTIMEO, SO_SNDTIMEO, SO_BROADCAST,
+           SO_OOBINLINE, SO_PRIORITY, SO_TYPE, SO_DOMAIN, SO_PROTOCOL, SO_ACCEPTCONN, SO_ERROR, SO_PEERCRED, SO_PASSCRED, INCOMING_NAPI_ID);
   } else if (level == IPPROTO_TCP) {
     ONE_OF("TCP_", name, TCP_NODELAY, TCP_CORK, TCP_QUICKACK, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT, TCP_USER_TIMEOUT, TCP_INFO,
            TCP_DEFER_ACCEPT, TCP_FASTOPEN, TCP_MAXSEG, TCP_NOTSENT_LOWAT);
@@ -94,9 +93,7 @@ void checkFlags(long call, const union word *words) {
     case SYS_clone: return checkClone(call, N(0));
     case SYS_timer_create: return checkClock(call, N(0));
     case SYS_timer_settime: return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
-    case SYS_clock_nanosleep:
-      checkClock(call, N(0));
-      return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
+    case SYS_clock_nanosleep: checkClock(call, N(0)); return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
     case SYS_sched_setscheduler: return ONE_OF("SCHED_", N(1) & ~SCHED_RESET_ON_FORK, SCHED_OTHER, SCHED_BATCH, SCHED_IDLE);
     case SYS_futex:
       return ONE_OF("FUTEX_", N(1) & FUTEX_CMD_MASK, FUTEX_WAIT, FUTEX_WAIT_BITSET, FUTEX_WAKE, FUTEX_WAKE_BITSET, FUTEX_REQUEUE,
@@ -111,7 +108,7 @@ void checkFlags(long call, const union word *words) {
     case SYS_prctl:
       return ONE_OF("PR_[GS]ET_", N(0), PR_SET_NAME, PR_GET_NAME, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_SET_DUMPABLE, PR_GET_DUMPABLE,
                     PR_CAPBSET_READ, PR_CAP_AMBIENT, PR_GET_KEEPCAPS, PR_SET_KEEPCAPS, PR_GET_SECUREBITS, PR_SET_NO_NEW_PRIVS,
-                    PR_SET_THP_DISABLE, PR_GET_THP_DISABLE, PR_SET_TIMERSLACK, PR_SET_PTRACER, SET_MEMORY_NAME, GET_VECTOR_LENGTH,
-                    GET_MATRIX_LENGTH);
+                    PR_GET_NO_NEW_PRIVS, PR_GET_SECCOMP, PR_GET_TIMERSLACK, PR_GET_CHILD_SUBREAPER, PR_GET_TID_ADDRESS, PR_SET_THP_DISABLE,
+                    PR_GET_THP_DISABLE, PR_SET_TIMERSLACK, PR_SET_PTRACER, SET_MEMORY_NAME, GET_VECTOR_LENGTH, GET_MATRIX_LENGTH);
   }
 }

@@ -14,9 +14,9 @@
 /* Marks a function of the C library that is replaced. */
 #define REPLACES __attribute__((visibility("default")))
 /* The function that the program would have called without this library. */
-#define NEXT(name)                                \
-  ({                                              \
-    static typeof(name) *next;                    \
+#define NEXT(name)                                  \
+  ({                                                \
+    static typeof(name) *next;                      \
     next ? next : (next = dlsym(RTLD_NEXT, #name)); \
   })
 
@@ -31,7 +31,7 @@ enum { CALL_SLEEP = 5000, CALL_INTERRUPT, CALL_REFUSE };
 /* Results that the program never sees: the call is made again after a signal handler, or trap.c leaves the registers alone. */
 enum { RESTART = -512, REDIRECTED = -513 };
 
-#define SIGNAL_BIT(number) (1UL << ((number) - 1))
+#define SIGNAL_BIT(number) (1UL << ((number)-1))
 /* The library handles these two. If they were blocked, they would kill the process. */
 #define BLOCKABLE (~SIGNAL_BIT(SIGSYS) & ~SIGNAL_BIT(SIGSEGV))
 #define ME (&shared->slots[shared->running])

@@ -6,8 +6,8 @@
 
 /* These would differ in a replay. The harness has written fixed ones below OWN/root, and the others do not exist. */
 static const char *const OF_HOST[] = {
-  "/var/lib/libuuid/", "/etc/hosts", "/etc/host.conf", "/etc/hostname", "/etc/gai.conf", "/etc/resolv.conf",
-  "/etc/nsswitch.conf", "/etc/machine-id",
+  "/var/lib/libuuid/", "/etc/hosts",       "/etc/host.conf",     "/etc/hostname",
+  "/etc/gai.conf",     "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/machine-id",
 };
 /* The real entries that a process may read about itself. */
 static const char *const OF_PROCESS[] = { "/exe", "/cwd", "/fd", "/maps", "/cmdline", "/environ" };

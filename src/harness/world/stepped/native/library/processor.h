@@ -9,8 +9,7 @@
 #define MACHINE_NAME "x86_64"
 #define PROGRAM_COUNTER(context) ((context)->uc_mcontext.gregs[REG_RIP])
 #define RESULT(context) ((context)->uc_mcontext.gregs[REG_RAX])
-#define ARGUMENT(context, index) \
-  ((context)->uc_mcontext.gregs[(int[]){ REG_RDI, REG_RSI, REG_RDX, REG_R10, REG_R8, REG_R9 }[index]])
+#define ARGUMENT(context, index) ((context)->uc_mcontext.gregs[(int[]){ REG_RDI, REG_RSI, REG_RDX, REG_R10, REG_R8, REG_R9 }[index]])
 /* The size of the instruction that makes a system call, and the argument of `clone` that has the futex of the new thread. */
 enum { CALL_BYTES = 2, CLONE_FUTEX_ARGUMENT = 3 };
 /*
@@ -61,10 +60,7 @@ static inline long callAt(uintptr_t gate, long number, const long *words) {
   register long x3 __asm__("x3") = words[3];
   register long x4 __asm__("x4") = words[4];
   register long x5 __asm__("x5") = words[5];
-  __asm__ volatile("blr %[gate]"
-                   : "+r"(x0)
-                   : [gate] "r"(gate), "r"(x8), "r"(x1), "r"(x2), "r"(x3), "r"(x4), "r"(x5)
-                   : "x30", "memory");
+  __asm__ volatile("blr %[gate]" : "+r"(x0) : [gate] "r"(gate), "r"(x8), "r"(x1), "r"(x2), "r"(x3), "r"(x4), "r"(x5) : "x30", "memory");
   return x0;
 }
 

@@ -107,7 +107,8 @@ static long bindLocal(int fd, const struct sockaddr *address, socklen_t size) {
 long doBind(int fd, const struct sockaddr *address, socklen_t size) {
   struct socket *socket = socketOf(fd);
   if (!socket) return bindLocal(fd, address, size);
-  if (socket->state > IS_CONNECTED || (socket->hasShut && socket->hasPeerShut)) refuse("binds a socket again after its connection has ended");
+  if (socket->state > IS_CONNECTED || (socket->hasShut && socket->hasPeerShut))
+    refuse("binds a socket again after its connection has ended");
   struct socket bound = *socket;
   long result = socket->local.port != 0 ? -EINVAL : readEndpoint(socket, address, size, &bound.local);
   if (result != 0) return result;

@@ -236,13 +236,9 @@ void serveConnection(struct record order, const char *bytes) {
   struct socket *seen = &shared->sockets[order.id];
   if (one->fd == 0) return;
   switch (order.kind) {
-    case CONNECTED:
-      return establish(order.id, order.value);
-    case DATA:
-      return giveBytes(order.id, bytes, order.size);
-    case CREDIT:
-      one->credit += order.value;
-      return watch(order.id, EPOLL_CTL_MOD);
+    case CONNECTED: return establish(order.id, order.value);
+    case DATA: return giveBytes(order.id, bytes, order.size);
+    case CREDIT: one->credit += order.value; return watch(order.id, EPOLL_CTL_MOD);
     case SHUT:
       seen->hasPeerShut = true;
       shutdown(one->fd, SHUT_WR);

@@ -302,10 +302,8 @@ static int64_t runUntil(int64_t untilUs) {
 
 static void serveOrder(struct record order, char *bytes) {
   switch (order.kind) {
-    case START:
-      return startProgram(order, bytes);
-    case SIGNAL:
-      return signalProgram(order.value);
+    case START: return startProgram(order, bytes);
+    case SIGNAL: return signalProgram(order.value);
     case SIGNAL_ALL:
       kill(-1, order.value);
       EACH_SLOT(one) noteSignal(one->pid);
@@ -314,27 +312,19 @@ static void serveOrder(struct record order, char *bytes) {
       memory.bootUs = 0;
       memset(memory.portUses, 0, sizeof memory.portUses);
       return;
-    case LOG_CALLS:
-      memory.logsCalls = true;
-      return;
-    case PREPARE:
-      memory.isUndisturbed = order.value != 0;
-      return;
+    case LOG_CALLS: memory.logsCalls = true; return;
+    case PREPARE: memory.isUndisturbed = order.value != 0; return;
     case SET_CLOCK:
       require(order.size == sizeof memory.skew, "has got a wrong order");
       memcpy(&memory.skew, bytes, sizeof memory.skew);
       return;
-    case CLOCK:
-      return emit(CLOCK, 0, wallUsAt(memory.nowUs) - memory.nowUs, NULL, 0);
-    case COUNT_CHANGES:
-      memory.changesLeft = order.value;
-      return;
+    case CLOCK: return emit(CLOCK, 0, wallUsAt(memory.nowUs) - memory.nowUs, NULL, 0);
+    case COUNT_CHANGES: memory.changesLeft = order.value; return;
     case PROVIDED:
       if (!memory.isAsking) return;
       memory.isAsking = false;
       return continueTurn(&memory.slots[memory.running]);
-    case OPEN:
-      return openConnection(order, bytes);
+    case OPEN: return openConnection(order, bytes);
   }
   size_t before = memory.outBytes;
   serveConnection(order, bytes);
