@@ -204,8 +204,7 @@ test('a thread that overfills the outbox ends the run', async () => {
   const source = `import socket
 server = socket.create_server(('127.0.0.1', 0))
 client = socket.create_connection(server.getsockname())
-for name in [socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL, socket.TCP_KEEPCNT, socket.TCP_USER_TIMEOUT]:
-    client.setsockopt(socket.IPPROTO_TCP, name, 9)
+client.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 9000)
 for _ in range(70_000):
     client.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)`;
   expect((await runPython(source)).failure).toContain('makes too many calls on its sockets');

@@ -32,28 +32,11 @@ static void replaceUsers(void) {}
 
 #else
 
-/* Before Linux 6.12, a program cannot trap the counter of arm64. So the known users of the counter are replaced. */
+/* Before Linux 6.12, a program cannot trap the counter of arm64. So a known user of the counter is replaced. */
 void trapCounter(UNUSED bool isTrapped) {}
 
 static bool performCounting(UNUSED ucontext_t *context) {
   return false;
-}
-
-/* OpenSSL mixes the counter into its generator. */
-REPLACES int RAND_bytes(unsigned char *bytes, int size) {
-  return doGetrandom(bytes, size) == size;
-}
-
-REPLACES int RAND_priv_bytes(unsigned char *bytes, int size) {
-  return doGetrandom(bytes, size) == size;
-}
-
-REPLACES int RAND_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t size, UNUSED unsigned strength) {
-  return doGetrandom(bytes, size) >= 0;
-}
-
-REPLACES int RAND_priv_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t size, UNUSED unsigned strength) {
-  return doGetrandom(bytes, size) >= 0;
 }
 
 /* Redis and Valkey read the counter through this variable, and keep a function that they find in it. */

@@ -15,6 +15,23 @@ long doGetrandom(void *bytes, size_t size) {
   return size;
 }
 
+/* OpenSSL's random numbers also depend on the layout of memory, which even a setting for the log changes. */
+REPLACES int RAND_bytes(unsigned char *bytes, int size) {
+  return doGetrandom(bytes, size) == size;
+}
+
+REPLACES int RAND_priv_bytes(unsigned char *bytes, int size) {
+  return doGetrandom(bytes, size) == size;
+}
+
+REPLACES int RAND_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t size, UNUSED unsigned strength) {
+  return doGetrandom(bytes, size) >= 0;
+}
+
+REPLACES int RAND_priv_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t size, UNUSED unsigned strength) {
+  return doGetrandom(bytes, size) >= 0;
+}
+
 /* The C library reads the number of the processor from memory that the kernel updates. */
 REPLACES int sched_getcpu(void) {
   return 0;

@@ -14,7 +14,10 @@ static struct epoll_event registered[MOST_FILES];
 static int asOfTcp(int fd, int ready, int wanted) {
   const struct socket *socket = ready & POLLHUP ? socketOf(fd) : NULL;
   if (!socket) return ready;
-  if (socket->state == IS_STOPPED) return POLLHUP | (wanted & (POLLOUT | POLLWRNORM));
+  if (socket->state == IS_STOPPED) {
+    int ofReading = socket->hasPeerShut ? POLLIN | POLLRDNORM | POLLRDHUP : 0;
+    return POLLHUP | (wanted & (POLLOUT | POLLWRNORM | ofReading));
+  }
   return (ready & ~POLLERR) | (socket->error != 0 ? POLLERR : 0);
 }
 

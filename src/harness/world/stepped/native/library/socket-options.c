@@ -5,6 +5,7 @@
 #include "library.h"
 #include <netinet/tcp.h>
 
+enum { KEEP_IDLE_SECONDS = 7200, KEEP_INTERVAL_SECONDS = 75, KEEP_PROBES = 9 };
 /* The kernel takes these from the settings of the host. */
 enum { SEGMENT_BYTES = 1460, MOST_BUFFER_BYTES = 212992 };
 
@@ -31,25 +32,19 @@ static long tryOption(const struct socket *socket, int level, int name, struct i
   return result;
 }
 
-static int numberOf(const struct socket *socket, int level, int name) {
-  int64_t found[2] = { 0 };
-  const int64_t *given = optionOf(socket, level, name);
-  if (!given) tryOption(socket, level, name, (struct iovec){ 0 }, found);
-  return (int)*(given ?: found);
-}
-
-static void report(const struct socket *socket, enum kind kind, int name) {
-  emit(kind, socket - shared->sockets, numberOf(socket, IPPROTO_TCP, name), NULL, 0);
+static void report(const struct socket *socket, enum kind kind, int name, int usual) {
+  const int64_t *given = optionOf(socket, IPPROTO_TCP, name);
+  emit(kind, socket - shared->sockets, given ? *given : usual, NULL, 0);
 }
 
 /* The simulated network sends the probes of keep-alive, and times out data that is not acknowledged. */
 void reportTimers(const struct socket *socket) {
-  if (optionOf(socket, IPPROTO_TCP, TCP_USER_TIMEOUT)) report(socket, USER_TIMEOUT, TCP_USER_TIMEOUT);
+  if (optionOf(socket, IPPROTO_TCP, TCP_USER_TIMEOUT)) report(socket, USER_TIMEOUT, TCP_USER_TIMEOUT, 0);
   const int64_t *keepsAlive = optionOf(socket, SOL_SOCKET, SO_KEEPALIVE);
   if (keepsAlive && *keepsAlive) {
-    report(socket, KEEP_INTERVAL, TCP_KEEPINTVL);
-    report(socket, KEEP_COUNT, TCP_KEEPCNT);
-    report(socket, KEEP_IDLE, TCP_KEEPIDLE);
+    report(socket, KEEP_INTERVAL, TCP_KEEPINTVL, KEEP_INTERVAL_SECONDS);
+    report(socket, KEEP_COUNT, TCP_KEEPCNT, KEEP_PROBES);
+    report(socket, KEEP_IDLE, TCP_KEEPIDLE, KEEP_IDLE_SECONDS);
   } else if (keepsAlive) {
     emit(KEEP_IDLE, socket - shared->sockets, 0, NULL, 0);
   }

@@ -253,6 +253,7 @@ long doShutdown(int fd, int how) {
     return 0;
   }
   long result = isConnected(socket) ? 0 : -ENOTCONN;
+  socket->hasPeerShut |= how != SHUT_WR && socket->state == IS_STOPPED;
   socket->hasShut |= how != SHUT_RD || socket->state == IS_FRESH;
   return sys(SYS_shutdown, fd, how) ?: result;
 }
