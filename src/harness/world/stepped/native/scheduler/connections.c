@@ -127,7 +127,8 @@ static void takeBytes(int id, uint32_t events) {
     emit(ROOM, id, 0, NULL, 0);
     one->isFull = false;
   }
-  if (size < 0 && errno != EAGAIN) return reportClose(id, true);
+  /* A close with unread bytes is a reset, unless both sides have sent their FIN already. */
+  if (size < 0 && errno != EAGAIN) return reportClose(id, !(shared->sockets[id].hasShut && shared->sockets[id].hasPeerShut));
   if (size == 0 && !one->isShut) one->hasEndedFirst = !shared->sockets[id].hasPeerShut;
   if (size == 0 && isClosed) return reportClose(id, false);
   if (size == 0 && !one->isShut) {
