@@ -7,9 +7,23 @@ import { describe, test } from 'vitest';
 import { exampleSystems, nameOf, runExample, whyNot } from '../support/harness/example-systems.ts';
 import { sized } from '../support/setup/size.ts';
 
+/** These take the most processor time. Each of their faults and checkers is also used by another example. */
+const ONLY_AT_LARGE_SIZE = [
+  'patroni',
+  'galera',
+  'galera-isolation',
+  'mariadb-read-skew',
+  'redis-ids',
+  'postgresql-ids',
+];
+const chosen = sized(
+  exampleSystems.filter(({ file }) => !ONLY_AT_LARGE_SIZE.includes(file)),
+  exampleSystems,
+);
+
 // They mostly wait, so that all can run at once.
 describe.concurrent('examples/systems', () => {
-  for (const example of exampleSystems) {
+  for (const example of chosen) {
     const obstacle = whyNot(example);
     if (obstacle !== undefined) console.warn(`${nameOf(example)} is not tested: ${obstacle}`);
     test.skipIf(obstacle !== undefined)(nameOf(example), async ({ expect }) => {

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { simulate } from '../../src/harness/world/programs/simulate.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 import { newFolder, runStack } from '../support/stacks/run.ts';
@@ -109,4 +110,22 @@ test('when two runs of a seed differ, the first system call that differs is show
   expect(output.replace(/\s+/g, ' ')).toMatch(
     /first system call that differs is in thread \d+ of node 1: writev?\(".*pipe:\[\d+\].*"\) = \d+ in one run/,
   );
+});
+
+// It is here because the lane of the other simulations may get no processor for a long time.
+test('a program that loads its modules for longer than the limit is no endless loop', async () => {
+  const folder = newFolder();
+  const names = Array.from({ length: 20 }, (_, index) => `./${index}.cjs`);
+  const slow = 'let sum = 0; for (let step = 0; step < 4e7; step++) sum += step % 7;';
+  for (const name of names) writeFileSync(join(folder, name), slow);
+  writeFileSync(
+    join(folder, 'main.cjs'),
+    `${JSON.stringify(names)}.forEach((name) => require(name));`,
+  );
+  const [{ value }] = await simulate({ callbackLimitMs: 600 }, async (sim) => {
+    const program = sim.spawn(join(folder, 'main.cjs'));
+    await sim.until(() => program.exit);
+    return program.exit.code;
+  });
+  expect(value).toBe(0);
 });

@@ -98,8 +98,8 @@ export function programEngine(
       if (run.result.verdict === 'harness-error') return run;
       if (task.debugging === undefined) watched.add(workload);
       if (own.failure === undefined) return run;
-      if (!own.hasDifference) return asUnrepeated(run, own.failure);
       audit = own.withCallLogs();
+      if (audit === undefined) return asUnrepeated(run, own.failure);
       engine.simulate({ ...task, isTwice: true, keep: 'never' });
       return asUnrepeated(run, [own.failure, audit.differentCall].join(' ').trim());
     } finally {

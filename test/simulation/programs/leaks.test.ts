@@ -161,13 +161,6 @@ test.each([
   expect(await outputOf(written('setTimeout(console.log, 1, 1)'))).toEqual(['1']);
 });
 
-test('a program that loads its modules for longer than the limit is no endless loop', async () => {
-  const slow = 'let sum = 0; for (let step = 0; step < 6e7; step++) sum += step % 7;';
-  const modules = Array.from({ length: 20 }, () => `require(${JSON.stringify(written(slow))});`);
-  const main = written(`${modules.join('')} console.log('loaded')`);
-  expect(await outputOf(main, { callbackLimitMs: 300 })).toEqual(['loaded']);
-});
-
 test('AsyncLocalStorage works after endless loops of promises', async () => {
   const storage = "const storage = new (require('async_hooks').AsyncLocalStorage)();";
   const loop = written(`${storage} storage.run(0, async () => { for (;;) await 0; })`);

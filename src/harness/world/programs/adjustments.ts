@@ -5,7 +5,7 @@
 import { whyNoStepper } from '../stepped/stepper.ts';
 
 /** The watchdog waits at most so many times as long as its limit of processor time. */
-const MOST_PATIENCE = 16;
+const MOST_PATIENCE = 32;
 
 export class Adjustments {
   /** The Node.js programs that run on stepped machines, by their main files. Each has the refusal that has moved it there. */

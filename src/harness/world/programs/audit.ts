@@ -22,11 +22,11 @@ export class Audit {
   readonly adjustments: Adjustments;
   /** Where the present run logs its system calls. */
   callLogs: CallLogs | undefined;
-  /** Set when a run has differed from the first one. */
-  hasDifference = false;
+  hasSteppedMachine = false;
   /** A sentence about the first system call in which the last run has differed. */
   differentCall: string | undefined;
   #firstCallLogs: CallLogs | undefined;
+  #hasDifference = false;
   readonly #effects: number[] = [];
   /** Undefined in the first run. */
   #compared: number | undefined;
@@ -40,8 +40,9 @@ export class Audit {
     this.adjustments = adjustments;
   }
 
-  /** An audit for two more runs, which find the system call behind a difference. */
-  withCallLogs(): Audit {
+  /** An audit for two more runs, which find the system call behind a difference. Undefined if there can be no such call. */
+  withCallLogs(): Audit | undefined {
+    if (!this.#hasDifference || !this.hasSteppedMachine) return undefined;
     const audit = new Audit({ watchesResources: false, adjustments: this.adjustments });
     audit.callLogs = new CallLogs();
     return audit;
@@ -67,8 +68,8 @@ export class Audit {
   agrees(traceHash: string, output = ''): boolean {
     const effect = hash32(traceHash + output.replace(/(\n|\\n) +(at |\.\.\. ).*/g, ''));
     if (this.#compared === undefined) this.#effects.push(effect);
-    else if (this.#effects[this.#compared++] !== effect) this.hasDifference = true;
-    return !this.hasDifference;
+    else if (this.#effects[this.#compared++] !== effect) this.#hasDifference = true;
+    return !this.#hasDifference;
   }
 
   /** The hook slows down every promise, so later runs have none. */

@@ -138,8 +138,8 @@ async function differenceOf<T>(
 ): Promise<string | undefined> {
   const end = await tryScript(options, script, [], audit);
   if (!('error' in end)) return 'a second run of this seed passed.';
-  if (!audit.hasDifference) return audit.failure;
   const logging = audit.withCallLogs();
+  if (logging === undefined) return audit.failure;
   for (let run = 0; run < 2; run++) await tryScript(options, script, [], logging);
   return [audit.failure, logging.differentCall].join(' ').trim();
 }

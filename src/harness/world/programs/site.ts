@@ -48,8 +48,10 @@ export interface SiteOptions {
 const SLICE_MS = 100;
 /** Real time between the limit and the termination, in which the hooks are turned off. */
 const GRACE_MS = 400;
-/** A callback that had less than this share of its limit as processor time has been kept waiting. */
-const STARVED_SHARE = 0.7;
+/** A callback that had less than this share of its limit as processor time gets more real time, if the run can begin again. */
+const FAIR_SHARE = 0.7;
+/** With less than this share, it may only have been kept waiting. */
+const STARVED_SHARE = 0.1;
 /** A run goes on for so much simulated time after its first refusal. */
 const AFTER_REFUSAL_US = 5e6;
 const REFUSALS_MAX = 20;
@@ -83,7 +85,6 @@ export class Site extends Stage implements Surroundings {
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;
-  readonly callLogs: CallLogs | undefined;
   readonly databaseLatencyUs: readonly [number, number];
   /** The first thing that a program did not get, and may have needed. */
   lack: string | undefined;
@@ -106,7 +107,6 @@ export class Site extends Stage implements Surroundings {
     this.aliases = aliases;
     this.odd = options.odd;
     options.adjustments?.beginRun();
-    this.callLogs = audit?.callLogs;
   }
 
   fail(what: string, next: string): void {
@@ -117,6 +117,12 @@ export class Site extends Stage implements Surroundings {
   isMoved(computer: string, file: string): boolean {
     if (this.#options.replacesModules !== true) this.#movable.set(computer, file);
     return this.#options.adjustments?.stepped.has(file) === true;
+  }
+
+  addSteppedMachine(): CallLogs | undefined {
+    const { audit } = this.#options;
+    if (audit !== undefined) audit.hasSteppedMachine = true;
+    return audit?.callLogs;
   }
 
   noteModule(file: string, digest: string): void {
@@ -201,19 +207,14 @@ export class Site extends Stage implements Surroundings {
     if (this.#failure !== undefined) return;
     const { adjustments, callbackLimitMs = STEP_LIMIT_MS } = this.#options;
     const usedMs = Math.round(processorMs() - this.#processorMsAtProgress);
-    const what = `${culprit?.options.name ?? 'the simulation'} did not return to its event loop`;
-    this.isStarved = usedMs < STARVED_SHARE * callbackLimitMs;
-    if (this.isStarved) {
-      adjustments?.waitLonger(usedMs / callbackLimitMs);
-      this.fail(
-        `${what} in time, ${this.when()}`,
-        `It had only ${usedMs} ms of processor time: run again on a less busy machine, or look for a call that blocks.`,
-      );
-    } else {
-      this.fail(
-        `${what} for ${callbackLimitMs} ms of processor time, ${this.when()}`,
-        'Look for an endless loop, also of promises or ticks.',
-      );
-    }
+    const share = usedMs / callbackLimitMs;
+    if (share < FAIR_SHARE) adjustments?.waitLonger(share);
+    this.isStarved = share < STARVED_SHARE;
+    this.fail(
+      `${culprit?.options.name ?? 'the simulation'} did not return to its event loop after ${usedMs} ms of processor time, ${this.when()}`,
+      this.isStarved
+        ? 'Run again on a less busy machine, or look for a call that blocks.'
+        : 'Look for an endless loop, also of promises or ticks.',
+    );
   }
 }

@@ -25,9 +25,9 @@ export interface SteppedSite extends Stage {
   readonly hosts: ReadonlyMap<string, string>;
   readonly cleanups: Set<() => void>;
   readonly hasTerminal: boolean;
-  /** Set if the machines have to log their system calls. */
-  readonly callLogs: CallLogs | undefined;
   readonly afterStep: (() => void) | undefined;
+  /** Returns where the machine has to log its system calls, if it has to. */
+  addSteppedMachine(): CallLogs | undefined;
   fail(what: string, next: string): void;
   witness(who: string, kind: string, text?: string): void;
 }
@@ -73,6 +73,7 @@ export class SteppedMachine {
   readonly #options: SteppedMachineOptions;
   readonly #stepper: Stepper;
   readonly #prng: Prng;
+  readonly #callLogs: CallLogs | undefined;
   readonly #orders: Order[] = [];
   readonly #decoder = new TextDecoder();
   readonly #clockReaders: ((offsetUs: number) => void)[] = [];
@@ -110,7 +111,8 @@ export class SteppedMachine {
       refuse: (what) => this.#refuse(what),
     });
     writeMachineFiles(this.folder, new Map([...site.hosts, [hostname, machine.address]]));
-    if (site.callLogs !== undefined) this.#orders.push({ kind: 'log-calls' });
+    this.#callLogs = site.addSteppedMachine();
+    if (this.#callLogs !== undefined) this.#orders.push({ kind: 'log-calls' });
   }
 
   /** Ends all its processes, and removes its disk. */
@@ -119,7 +121,7 @@ export class SteppedMachine {
     this.#isClosed = true;
     try {
       this.#options.onClose?.();
-      this.#options.site.callLogs?.keep(this.#options.name, this.folder);
+      this.#callLogs?.keep(this.#options.name, this.folder);
       this.disk.close();
     } finally {
       this.#stepper.close();
