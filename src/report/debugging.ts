@@ -1,6 +1,6 @@
 /** The parts of a report that lead from a finding to the program: its source lines, and the command for a debugger. */
 import { printable } from '../base/plain-text.ts';
-import type { RunResult } from '../harness/interfaces/result.ts';
+import { lacksDebugger, type RunResult } from '../harness/interfaces/result.ts';
 import { isTimed } from '../harness/plan/plan.ts';
 import { failureOf } from './failure.ts';
 import { type Html, html } from './html.ts';
@@ -18,7 +18,7 @@ export function sourceLines({ sources = [] }: RunResult): Html[] {
 }
 
 /**
- * Undefined for a real run. A finding of the nodes has its own moment. One of the clients shows only in an answer, so the command
+ * Undefined if no debugger can stop the run. A finding of the nodes has its own moment. One of the clients shows only in an answer, so the command
  * stops where the node gets that request. For a write that was lost or repeated, that is the write and not the read that shows it.
  */
 export function debugCommandOf(input: ReportInput): string | undefined {
@@ -26,7 +26,8 @@ export function debugCommandOf(input: ReportInput): string | undefined {
   const failure = world === 'simulation' && isTimed(input.plan) ? failureOf(input) : undefined;
   // The last one names the stored run, which knows the line of the finding.
   const command = replay.findLast((one) => / replay /.test(one) && !one.includes(' --times '));
-  if (failure === undefined || command === undefined) return undefined;
+  if (failure === undefined || command === undefined || lacksDebugger(input.result))
+    return undefined;
   const { anomaly, check, example, to } = failure;
   const operation = check.layer === 'protocol' ? undefined : example;
   const time = operation?.invoke.time ?? anomaly.time ?? to;

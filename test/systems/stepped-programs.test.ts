@@ -58,7 +58,7 @@ test('no process, lock or pipe of the host is in reach', async () => {
     'opens pipe, a named pipe of the host',
   );
   const locked = await run("fcntl.flock(open('file'), fcntl.LOCK_EX)");
-  expect(locked.failure).toContain(`locks ${cwd}/file, a real file`);
+  expect(locked.failure).toContain(`exclusive lock on ${cwd}/file, a real file`);
 });
 
 test.each([

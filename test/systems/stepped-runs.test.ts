@@ -95,6 +95,9 @@ test('a Node.js program with a worker thread moves to a stepped machine, also in
   expect(output).toMatch(/run as a real program .* node 1 uses .*Worker/);
   const replayed = await runUmpire(folder, ['replay', 'store/latest']);
   expect(replayed.output).toContain('REPLAYED bit by bit');
+  expect(output).not.toContain('--break-at');
+  const stopped = await runUmpire(folder, ['replay', 'store/latest', '--break-at', '0.1s']);
+  expect(stopped.output).toContain('--break-at cannot stop');
 });
 
 test('it is refused instead if a real process would ignore `simulatedModules`', async () => {

@@ -189,3 +189,10 @@ export interface Claim {
   /** The evidence, in one line. */
   readonly sentence: string;
 }
+
+/** The key of `environment` that is set if the nodes of a simulation are real programs on stepped machines. */
+export const STEPPED_NODES = 'the kind of the nodes';
+
+/** True if no debugger can stop in the nodes. Of the real programs, only Python has one. */
+export const lacksDebugger = ({ environment = {} }: Pick<RunResult, 'environment'>): boolean =>
+  STEPPED_NODES in environment && !('Python' in environment);

@@ -6,7 +6,7 @@ import { printable } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { formatTime } from '../../../checker/report.ts';
 import type { Moment } from '../../../harness/interfaces/machines.ts';
-import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { ExitCode, lacksDebugger } from '../../../harness/interfaces/result.ts';
 import { CLIENTS } from '../../../harness/interfaces/world.ts';
 import { inspector } from '../../../harness/support/inspector.ts';
 import type { DebugRequest } from '../../../jobs/engine/run-context.ts';
@@ -37,6 +37,13 @@ export async function debugRequestOf(
   const breakAt = momentOf(options, stored);
   const isInspected = (inspect ?? inspectPort ?? breakAt) !== undefined;
   if (!isInspected && logs === undefined) return undefined;
+  if (isInspected && lacksDebugger(stored.earlier ?? {})) {
+    throw new UsageError({
+      code: 'wrong-usage',
+      what: '--inspect and --break-at cannot stop these nodes, because they run as real programs on the simulated clock.',
+      next: 'Add output to the program, and replay with --logs. Of the real programs, only Python has a debugger.',
+    });
+  }
   const usesPdb = breakAt !== undefined && stored.earlier?.environment?.Python !== undefined;
   const port = isInspected && !usesPdb ? await freePort(inspectPort ?? DEFAULT_PORT) : undefined;
   if (isInspected) shell.signal.addEventListener('abort', () => endBySignal(shell));

@@ -9,6 +9,7 @@ import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { diskRulesOf, programOf, simulatedModulesOf } from '../../interfaces/nodes.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
 import type { Links, Retransmissions } from '../../interfaces/questions.ts';
+import { STEPPED_NODES } from '../../interfaces/result.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import type {
@@ -380,9 +381,11 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   #fingerprint(): Fingerprint {
     const { hash, sources, servers, pythons, projectFolder } = this.#site;
     const Python = this.#computers.map(({ machine }) => pythons.get(machine)).find(Boolean);
+    const isStepped = this.#hosts.values().some((host) => host.stopInPdb !== undefined);
     const environment = {
       ...versionsOf(sources, servers),
       ...(Python && { Python }),
+      ...(isStepped && { [STEPPED_NODES]: 'real programs' }),
       ...(projectFolder && { 'the path or the file names of the project': projectFolder }),
     };
     return { traceHash: hash.hex(), environment };

@@ -41,7 +41,7 @@ long doFlock(int fd, int operation) {
   if (!isOfHost(fd)) return operation & LOCK_NB ? sys(SYS_flock, fd, operation) : awaitLock(SYS_flock, fd, operation | LOCK_NB, NULL);
   static char path[PATH_MAX];
   readPathOf(fd, path);
-  if (operation & LOCK_EX) refuse("locks %s, a real file outside of its simulated disk in $TMPDIR", path);
+  if (operation & LOCK_EX) refuse("takes an exclusive lock on %s, a real file, instead of a file in /tmp or $TMPDIR", path);
   return operation & (LOCK_SH | LOCK_UN) ? 0 : -EINVAL;
 }
 
