@@ -24,6 +24,13 @@ test('sockets, children, signals and files give what a real kernel gives', async
   expect(lines.at(-1)).toBe('cases 46');
 });
 
+test('the calls that Python does not make give what a real kernel gives', async () => {
+  const program = compiled(readFileSync(join(CALLS, '../raw-calls.c'), 'utf8'));
+  const real = execFileSync(program, { cwd: newFolder(), encoding: 'utf8' });
+  const { lines, exit, failure } = await runStepped({ command: [program] });
+  expect([failure, exit?.code, `${lines.join('\n')}\n`]).toEqual([undefined, 0, real]);
+});
+
 test('generated sequences of calls give what a real kernel gives', async () => {
   const { calls, differences } = await compareSequences(0, 90);
   expect(differences).toEqual([]);
