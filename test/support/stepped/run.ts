@@ -9,10 +9,7 @@ import { Site } from '../../../src/harness/world/programs/site.ts';
 export const PYTHON = process.env.UMPIRE_TEST_PYTHON ?? '/usr/bin/python3';
 
 /** `onLine` gets each line of output with the controls of the machine. The run ends when the program exits by itself. */
-export function runStepped(
-  program,
-  { seed = '1', disk = undefined, onLine = (_line, _controls) => {} } = {},
-) {
+export function runStepped(program, { seed = '1', disk, onLine = (_line, _controls) => {} } = {}) {
   const knobs = { networkLatencyMs: [1, 2], splitPerMille: 0 };
   const site = new Site({ seed, knobs, patch: patchGlobals });
   const lines = [];
