@@ -74,6 +74,14 @@ export const powerLossCases = [
       ],
       left: ['YbcdX'],
     },
+    {
+      title: 'a mapping during a flush',
+      steps: [
+        ['write', 0, 'X'],
+        ['during', ['peek']],
+      ],
+      left: ['Xbcd'],
+    },
     { title: 'a write through a mapping', steps: [['map', 0, 'X']], left: ['Xbcd', 'abcd'] },
     {
       title: 'a write through a mapping after msync',

@@ -36,6 +36,8 @@ def take(path, fd, name, first=None, second=None):
     elif name == 'punch':
         mode = FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE
         assert ctypes.CDLL(None).fallocate(fd, mode, ctypes.c_long(0), ctypes.c_long(first)) == 0
+    elif name == 'peek':
+        mmap.mmap(fd, 0).close()
     elif name in ['map', 'mapped']:
         with mmap.mmap(fd, 0) as mapped:
             mapped[first] = ord(second)

@@ -2,6 +2,8 @@
 import {
   closeSync,
   constants,
+  fchmodSync,
+  fstatSync,
   linkSync,
   lstatSync,
   mkdirSync,
@@ -99,6 +101,8 @@ class RealNames implements Disposable {
   /** A path of each inode, before the repair. */
   readonly #paths: Map<number, string>;
   readonly #descriptors = new Map<number, number>();
+  /** By descriptor. A directory is writable during the repair, and gets this mode back. */
+  readonly #modes = new Map<number, number>();
 
   constructor(root: string) {
     this.#root = root;
@@ -117,7 +121,10 @@ class RealNames implements Disposable {
     if (this.#descriptors.has(inode.id) || lstatSync(kept, { throwIfNoEntry: false })) return true;
     if (inode.kind === 'directory' || inode.entries.size > 0) {
       if (path === undefined) mkdirSync(kept, inode.mode & 0o7777 || 0o700);
-      this.#descriptors.set(inode.id, openSync(bytesOf(path ?? kept), 'r'));
+      const fd = openSync(bytesOf(path ?? kept), 'r');
+      this.#descriptors.set(inode.id, fd);
+      this.#modes.set(fd, fstatSync(fd).mode);
+      fchmodSync(fd, 0o700);
     } else if (path !== undefined) {
       linkSync(bytesOf(path), kept);
     }
@@ -130,7 +137,10 @@ class RealNames implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const fd of this.#descriptors.values()) closeSync(fd);
+    for (const [fd, mode] of this.#modes) {
+      fchmodSync(fd, mode);
+      closeSync(fd);
+    }
   }
 }
 

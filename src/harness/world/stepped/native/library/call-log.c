@@ -24,12 +24,18 @@ static const struct iovec *partsOf(long number, const union word *words, long re
     case SYS_pread64:
     case SYS_pwrite64:
     case SYS_sendto:
-    case SYS_recvfrom: *only = (struct iovec){ words[1].pointer, *size }; break;
+    case SYS_recvfrom: {
+      *only = (struct iovec){ words[1].pointer, *size };
+      break;
+    }
     case SYS_openat:
     case SYS_newfstatat:
     case SYS_statx:
     case SYS_mkdirat:
-    case SYS_unlinkat: *only = textOf(words[1].pointer); break;
+    case SYS_unlinkat: {
+      *only = textOf(words[1].pointer);
+      break;
+    }
     default: *only = textOf(NULL);
   }
   *size = only->iov_len;

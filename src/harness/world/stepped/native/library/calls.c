@@ -33,6 +33,7 @@ static long zeroed(void *bytes, size_t size) {
 
 static long doFcntl(int fd, int operation, void *argument) {
   if (isOwnFd(fd)) return -EBADF;
+  if (operation == F_SETFL) return sys(SYS_fcntl, fd, operation, (long)argument & ~O_DIRECT);
   bool isLock = (operation >= F_GETLK && operation <= F_SETLKW) || (operation >= F_OFD_GETLK && operation <= F_OFD_SETLKW);
   return isLock ? doRecordLock(fd, operation, argument) : sys(SYS_fcntl, fd, operation, argument);
 }

@@ -120,7 +120,11 @@ static void flushFile(ino_t inode, bool isDataOnly) {
   /* The descriptor must not stay open while other threads run, because it would change the numbers that they get. */
   sys(SYS_close, log);
   if (hasChanges || isMapped) sleepFor(randomMagnitude(125, 5));
-  if (isMapped) askHarness(DISK, FLUSH_ENDED, inode, &tid, sizeof tid);
+  if (hasImage(inode)) {
+    /* Another thread may have mapped the file meanwhile. */
+    if (!isMapped) askHarness(DISK, FLUSH_BEGUN, inode, &tid, sizeof tid);
+    askHarness(DISK, FLUSH_ENDED, inode, &tid, sizeof tid);
+  }
   logFlush(inode, isDataOnly, flush.ticket);
   log = openUndo(inode);
   /* If the log ends with another flush, the file's last change is unknown. It is at most as new as the last change of the disk. */

@@ -93,13 +93,16 @@ void checkFlags(long call, const union word *words) {
     case SYS_clone: return checkClone(call, N(0));
     case SYS_timer_create: return checkClock(call, N(0));
     case SYS_timer_settime: return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
-    case SYS_clock_nanosleep: checkClock(call, N(0)); return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
+    case SYS_clock_nanosleep: {
+      checkClock(call, N(0));
+      return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
+    }
     case SYS_sched_setscheduler: return ONE_OF("SCHED_", N(1) & ~SCHED_RESET_ON_FORK, SCHED_OTHER, SCHED_BATCH, SCHED_IDLE);
     case SYS_futex:
       return ONE_OF("FUTEX_", N(1) & FUTEX_CMD_MASK, FUTEX_WAIT, FUTEX_WAIT_BITSET, FUTEX_WAKE, FUTEX_WAKE_BITSET, FUTEX_REQUEUE,
                     FUTEX_CMP_REQUEUE);
     case SYS_fcntl:
-      if (N(1) == F_SETFL) onlyBits(call, "O_", N(2), ~(O_ASYNC | O_DIRECT));
+      if (N(1) == F_SETFL) onlyBits(call, "O_", N(2), ~O_ASYNC);
       return ONE_OF("F_", N(1), F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_SETFL, F_GETLK, F_SETLK, F_SETLKW, F_OFD_GETLK,
                     F_OFD_SETLK, F_OFD_SETLKW, F_GETPIPE_SZ, F_SETPIPE_SZ, F_ADD_SEALS, F_GET_SEALS);
     case SYS_ioctl:

@@ -239,7 +239,10 @@ void serveConnection(struct record order, const char *bytes) {
   switch (order.kind) {
     case CONNECTED: return establish(order.id, order.value);
     case DATA: return giveBytes(order.id, bytes, order.size);
-    case CREDIT: one->credit += order.value; return watch(order.id, EPOLL_CTL_MOD);
+    case CREDIT: {
+      one->credit += order.value;
+      return watch(order.id, EPOLL_CTL_MOD);
+    }
     case SHUT:
       seen->hasPeerShut = true;
       shutdown(one->fd, SHUT_WR);

@@ -312,14 +312,23 @@ static void serveOrder(struct record order, char *bytes) {
       memory.bootUs = 0;
       memset(memory.portUses, 0, sizeof memory.portUses);
       return;
-    case LOG_CALLS: memory.logsCalls = true; return;
-    case PREPARE: memory.isUndisturbed = order.value != 0; return;
+    case LOG_CALLS: {
+      memory.logsCalls = true;
+      return;
+    }
+    case PREPARE: {
+      memory.isUndisturbed = order.value != 0;
+      return;
+    }
     case SET_CLOCK:
       require(order.size == sizeof memory.skew, "has got a wrong order");
       memcpy(&memory.skew, bytes, sizeof memory.skew);
       return;
     case CLOCK: return emit(CLOCK, 0, wallUsAt(memory.nowUs) - memory.nowUs, NULL, 0);
-    case COUNT_CHANGES: memory.changesLeft = order.value; return;
+    case COUNT_CHANGES: {
+      memory.changesLeft = order.value;
+      return;
+    }
     case PROVIDED:
       if (!memory.isAsking) return;
       memory.isAsking = false;
