@@ -7,7 +7,7 @@ test.each([
   [0, 'ChoiceError', 'less busy machine'],
 ])('a callback that is ended after %i µs of processor time gives an %s', async (us, name, text) => {
   let user = 0;
-  vi.spyOn(process, 'cpuUsage').mockImplementation(() => {
+  vi.spyOn(process, 'threadCpuUsage').mockImplementation(() => {
     user += us;
     return { user, system: 0 };
   });
