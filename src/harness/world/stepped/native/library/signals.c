@@ -23,7 +23,8 @@ long takeSignal(const struct wait *wait) {
     struct kernelAction action;
     sys(SYS_rt_sigaction, 1 + __builtin_ctzl(bit), NULL, &action, sizeof bit);
     if (action.handler == SIG_IGN || (action.handler == SIG_DFL && bit & IGNORED_BY_DEFAULT)) {
-      sys(SYS_rt_sigtimedwait, &bit, NULL, &AT_ONCE, sizeof bit);
+      /* It may be pending several times, for example for the thread and for the process. */
+      while (sys(SYS_rt_sigtimedwait, &bit, NULL, &AT_ONCE, sizeof bit) > 0) continue;
       continue;
     }
     if (wait->mask) runHandlers(*wait->mask);
