@@ -1,5 +1,7 @@
 /* Writes a line for each system call. call-log.ts compares the logs of two runs, and shows the first line that differs. */
 #include "library.h"
+#include <linux/magic.h>
+#include <sys/statfs.h>
 
 enum { SHOWN_BYTES = 400 };
 
@@ -42,6 +44,12 @@ static const struct iovec *partsOf(long number, const union word *words, long re
   return only;
 }
 
+/* The C library reads /proc/self/maps to find the stack, and ignores the numbers of devices and inodes in there, which always differ. */
+static bool readsProc(long number, int fd) {
+  struct statfs mount;
+  return number == SYS_read && sys(SYS_fstatfs, fd, &mount) == 0 && mount.f_type == PROC_SUPER_MAGIC;
+}
+
 /* A line has the time, the thread, the call, its result, a digest of all its bytes, and the first of them in hexadecimal. */
 void logCall(long number, const union word *words, long result) {
   static char line[2 * SHOWN_BYTES + 128];
@@ -51,7 +59,7 @@ void logCall(long number, const union word *words, long result) {
   uint64_t digest = 0;
   size_t count = 0;
   shown[0] = 0;
-  if (number >= CALL_SLEEP || result == REDIRECTED) return;
+  if (number >= CALL_SLEEP || result == REDIRECTED || readsProc(number, words[0].number)) return;
   for (const struct iovec *part = partsOf(number, words, result, &only, &size); count < size; part++) {
     const unsigned char *bytes = part->iov_base;
     for (size_t at = 0; at < part->iov_len && count < size; at++, count++) {
