@@ -91,7 +91,8 @@ const anomalies = {
   },
   async 'two single statements without a flush'(two) {
     await both(two, (ask) => ask('SET synchronous_commit = off'));
-    return await anomalies['two single statements'](two);
+    // About one attempt in sixty meets this race.
+    return await occurs(() => anomalies['two single statements'](two), 6);
   },
 };
 
