@@ -1,15 +1,11 @@
 /** All experiments on claims, under several seeds, and all faults that they name. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { claims, type RecordedVerdict } from '../../spec/claims/index.ts';
 import { worldsOf } from '../../spec/claims/recorded.ts';
 import { isWorseWith } from '../../src/experiments/evidence-trials.ts';
 import { experiments, measurements, simulateClaim } from '../../src/experiments/index.ts';
 import { Observations } from '../../src/experiments/observations.ts';
-import { runUmpire } from '../support/cli/command-line.ts';
 import { importWith } from '../support/planted/patched-modules.ts';
 import { sized } from '../support/setup/size.ts';
 
@@ -44,23 +40,8 @@ test('each speaks to another claim of the ledger, of the kind that the claim ask
 });
 
 /** They run with real servers only. */
-const withPrograms = experiments.filter(({ startsPrograms }) => startsPrograms === true);
-const simulated = experiments.filter((one) => !withPrograms.includes(one));
-
-test('experiments with programs of their own, and the large requests of D2, come to what is expected', async () => {
-  const claimed = withPrograms.map(({ claim }) => claim);
-  expect(claimed).toEqual(['R9', 'O3', 'O1', 'O2']);
-  const folder = mkdtempSync(join(tmpdir(), 'umpire-evidence-'));
-  const argv = ['evidence', ...claimed, 'D2', '--world', 'process', '--out', folder];
-  const { exitCode, output } = await runUmpire(process.cwd(), argv);
-  rmSync(folder, { recursive: true, force: true });
-  expect(exitCode, output).toBe(0);
-  for (const claim of claimed) {
-    const lines = output.split('\n').filter((line) => line.startsWith(`${claim} `));
-    expect(output, lines.join('; ')).toMatch(new RegExp(`${claim} +holds +\\d+ obs`));
-  }
-  expect(output).toMatch(/D2 +qualified +\d+ obs/);
-});
+/** test/process/evidence-programs.test.ts runs the others. */
+const simulated = experiments.filter(({ startsPrograms }) => startsPrograms !== true);
 
 describe('as expected of the claim, or better where a model knows worse', () => {
   test.each([...simulated, ...measurements].map(({ claim }) => claim))('%s', (claim) => {
