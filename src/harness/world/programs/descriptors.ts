@@ -1,8 +1,7 @@
 /** The open files of a guest. */
 
 import real from 'node:fs';
-import type { FlushMark } from '../disk/file-system.ts';
-import { FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
+import { FileSystem, FileSystemError, type FlushMark, type Place } from '../disk/file-system.ts';
 import type { Inode, RegularFile } from '../disk/inode.ts';
 import { reserveSpace } from './disk-limit.ts';
 import {

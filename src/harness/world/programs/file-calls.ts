@@ -2,8 +2,12 @@
 
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
-import type { FlushMark } from '../disk/file-system.ts';
-import { type FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
+import {
+  type FileSystem,
+  FileSystemError,
+  type FlushMark,
+  type Place,
+} from '../disk/file-system.ts';
 import type { Inode } from '../disk/inode.ts';
 import { binding } from './bindings.ts';
 import {

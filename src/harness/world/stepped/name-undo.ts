@@ -163,9 +163,11 @@ function* repairsOf(inodes: Iterable<LoggedInode>): Generator<Repair> {
 export function loseNames(root: string, rules: CrashRules, crash: Crash): void {
   const { journal, inodes } = new Replay(readFileSync(`${root}/${JOURNAL}`, 'latin1'), rules);
   journal.losePower(crash);
+  const candidates = [...repairsOf(inodes.values())];
+  if (candidates.length === 0) return;
   using real = new RealNames(root);
   // A start script changes names without the library. Those changes are durable, and the journal is outdated for them.
-  const repairs = [...repairsOf(inodes.values())].filter(({ folder, name, present }) => {
+  const repairs = candidates.filter(({ folder, name, present }) => {
     real.hold(folder);
     return lstatSync(real.pathOf(folder, name), { throwIfNoEntry: false })?.ino === present?.id;
   });

@@ -178,6 +178,10 @@ struct socket {
   } options[MOST_OPTIONS];
 };
 
+static inline bool haveBothShut(const struct socket *socket) {
+  return socket->hasShut && socket->hasPeerShut;
+}
+
 /* The harness chooses the ids of incoming connections below FIRST_OWN_ID. Outgoing connections lead to the scheduler at EXCHANGE_ID. */
 enum { EXCHANGE_ID = 0, FIRST_OWN_ID = 32768, LAST_OWN_ID = 60999, IDS = 1 << 16 };
 /* These bytes fill a socket while it connects, so that it is not writable. The scheduler drops them. */

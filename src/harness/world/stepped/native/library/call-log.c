@@ -1,4 +1,4 @@
-/* Writes a line for each system call. call-log.ts compares the logs of two runs, and shows the first line that differs. */
+/* Writes a line for each system call. call-logs.ts compares the logs of two runs, and shows the first line that differs. */
 #include "library.h"
 #include <linux/magic.h>
 #include <sys/statfs.h>

@@ -53,11 +53,12 @@ static void logCreation(int fd) {
 
 static long openInRun(int folder, const char *path, int flags, int mode) {
   struct stat file;
-  bool isNew = sys(SYS_newfstatat, folder, pathInRun(path), &file, 0) != 0;
+  const char *inRun = pathInRun(path);
+  bool isNew = sys(SYS_newfstatat, folder, inRun, &file, 0) != 0;
   if (isNew && !strncmp(path, DERIVED, strlen(DERIVED))) askFor(path + strlen(DERIVED) - 1);
   if (!isNew && !(flags & O_PATH)) checkSpecialFile(&file, path);
   /* The undo log needs the bytes that O_TRUNC removes. O_DIRECT promises no durability, and older disks in memory refuse it. */
-  long fd = sys(SYS_openat, folder, pathInRun(path), flags & ~(O_TRUNC | O_DIRECT), mode);
+  long fd = sys(SYS_openat, folder, inRun, flags & ~(O_TRUNC | O_DIRECT), mode);
   if (fd < 0 || flags & O_PATH) return fd;
   if ((flags & O_TMPFILE) == O_TMPFILE && sys(SYS_fstat, fd, &file) == 0) markChanged(&file, OF_BIRTH);
   isNew = isNew && flags & O_CREAT;

@@ -106,7 +106,7 @@ long doSetsockopt(int fd, int level, int name, const void *value, socklen_t size
 static int tcpStateOf(const struct socket *socket) {
   if (socket->state == IS_LISTENING) return TCP_LISTEN;
   if (socket->state == IS_CONNECTING) return TCP_SYN_SENT;
-  if (socket->state != IS_CONNECTED || (socket->hasShut && socket->hasPeerShut)) return TCP_CLOSE;
+  if (socket->state != IS_CONNECTED || haveBothShut(socket)) return TCP_CLOSE;
   return socket->hasShut ? TCP_FIN_WAIT2 : socket->hasPeerShut ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
 }
 

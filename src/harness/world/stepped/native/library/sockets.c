@@ -107,8 +107,7 @@ static long bindLocal(int fd, const struct sockaddr *address, socklen_t size) {
 long doBind(int fd, const struct sockaddr *address, socklen_t size) {
   struct socket *socket = socketOf(fd);
   if (!socket) return bindLocal(fd, address, size);
-  if (socket->state > IS_CONNECTED || (socket->hasShut && socket->hasPeerShut))
-    refuse("binds a socket again after its connection has ended");
+  if (socket->state > IS_CONNECTED || haveBothShut(socket)) refuse("binds a socket again after its connection has ended");
   struct socket bound = *socket;
   long result = socket->local.port != 0 ? -EINVAL : readEndpoint(socket, address, size, &bound.local);
   if (result != 0) return result;
@@ -241,7 +240,7 @@ static void stopListening(int fd, struct socket *listener) {
 }
 
 static bool isConnected(const struct socket *socket) {
-  return socket->state == IS_CONNECTED && !(socket->hasShut && socket->hasPeerShut);
+  return socket->state == IS_CONNECTED && !haveBothShut(socket);
 }
 
 long doShutdown(int fd, int how) {

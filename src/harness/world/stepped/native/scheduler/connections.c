@@ -89,7 +89,7 @@ static void closeConnection(int id, bool isReset) {
 
 static void reportClose(int id, bool isReset) {
   const struct socket *socket = &shared->sockets[id];
-  isReset |= (socket->resetsAtClose || socket->hasDroppedBytes) && !(socket->hasShut && socket->hasPeerShut);
+  isReset |= (socket->resetsAtClose || socket->hasDroppedBytes) && !haveBothShut(socket);
   /* The peer gets the FIN of an earlier shutdown before the reset. */
   if (isReset && socket->hasShut && !connections[id].isShut) emit(SHUT, id, 0, NULL, 0);
   emit(CLOSE, id, isReset, NULL, 0);
@@ -128,7 +128,7 @@ static void takeBytes(int id, uint32_t events) {
     one->isFull = false;
   }
   /* A close with unread bytes is a reset, unless both sides have sent their FIN already. */
-  if (size < 0 && errno != EAGAIN) return reportClose(id, !(shared->sockets[id].hasShut && shared->sockets[id].hasPeerShut));
+  if (size < 0 && errno != EAGAIN) return reportClose(id, !haveBothShut(&shared->sockets[id]));
   if (size == 0 && !one->isShut) one->hasEndedFirst = !shared->sockets[id].hasPeerShut;
   if (size == 0 && isClosed) return reportClose(id, false);
   if (size == 0 && !one->isShut) {
