@@ -343,3 +343,18 @@ test('a kill can fall between two changes of a file', async () => {
   const onLine = (line, { host, restart }) => line === 'ready' && host.kill(restart, 1);
   expect((await runPython(REWRITE('pass'), { onLine })).lines).toEqual(['ready', '']);
 });
+
+test('a power loss keeps the flushed end of a large file that was mapped after a write', async () => {
+  const source = `import mmap, os, time
+fd = os.open('data/file', os.O_RDWR | os.O_CREAT)
+if os.fstat(fd).st_size == 0:
+    os.pwrite(fd, b'end', 65 << 20)
+    os.fsync(fd)
+    os.pwrite(fd, b'x', 0)
+    mmap.mmap(fd, 1)
+    print('mapped')
+    time.sleep(60)
+print(os.pread(fd, 3, 65 << 20))`;
+  const onLine = (line, { host, restart }) => line === 'mapped' && host.losePower(restart);
+  expect((await runPython(source, { onLine })).lines).toEqual(['mapped', "b'end'"]);
+});

@@ -31,7 +31,9 @@ export class MappedFiles {
   add(inode: number, path: Buffer, flushedOf: (content: Buffer) => Uint8Array): void {
     for (const [other, { fd }] of this.#files) if (fstatSync(fd).nlink === 0) this.#remove(other);
     const fd = openSync(path, 'r');
-    this.#files.set(inode, { fd, image: flushedOf(contentOf(fd)), flushes: new Map() });
+    // Undoing a write restores the size of the whole file, but not the bytes that `contentOf` has left out.
+    const image = flushedOf(contentOf(fd)).subarray(0, MAX_UNFLUSHED_BYTES);
+    this.#files.set(inode, { fd, image, flushes: new Map() });
     writeFileSync(`${this.#marks}/${inode}`, '');
   }
 
