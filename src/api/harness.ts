@@ -14,18 +14,7 @@ export type { ModuleClient, TypedModule } from '../harness/define/checked-names.
 export type { ClientCommand, CommandClient } from '../harness/define/command-client.ts';
 export { type ConformsToOptions, conformsTo } from '../harness/define/conforms-to.ts';
 export { defineFault, type FaultDefinition, type Strike } from '../harness/define/define-fault.ts';
-export {
-  type CommandDefinition,
-  type ComposeDefinition,
-  defineSystem,
-  type GroupRole,
-  type ModuleDefinition,
-  type ModuleStart,
-  type Node,
-  Refused,
-  type Role,
-  type SystemDefinition,
-} from '../harness/define/define-system.ts';
+export { defineSystem } from '../harness/define/define-system.ts';
 export {
   callLibrary,
   defineWorkload,
@@ -45,6 +34,19 @@ export type {
   OpaqueSystem as System,
   OpaqueWorkload as Workload,
 } from '../harness/define/opaque.ts';
+export { Refused } from '../harness/define/refused.ts';
+export type {
+  CommandDefinition,
+  ComposeDefinition,
+  GroupRole,
+  ModuleDefinition,
+  ModuleStart,
+  Node,
+  ProcessDefinition,
+  ProcessesDefinition,
+  Role,
+  SystemDefinition,
+} from '../harness/define/system-definition.ts';
 export type { NodeStart } from '../harness/interfaces/nodes.ts';
 export type { RunResult } from '../harness/interfaces/result.ts';
 export type { ScriptStep } from '../harness/interfaces/script-step.ts';

@@ -1,7 +1,16 @@
 /** `umpire/services`: services that a system under test depends on, for `uses` of `defineSystem`. */
 
-export type { ServiceFault } from '../harness/nemesis/service-faults.ts';
+export type { ServiceFault } from '../harness/define/checked-names.ts';
+export type { QueryResult } from '../harness/interfaces/invariant.ts';
+export { readLine } from '../harness/messages/wire-tap/stream-parser.ts';
+export type { ServiceAccess } from '../systems/services/access.ts';
 export type { SimulatedServer } from '../systems/services/controls.ts';
+export type {
+  ErrorCommands,
+  Protocol,
+  ProtocolListener,
+  ServerAddress,
+} from '../systems/services/description.ts';
 export type { MigrationTarget } from '../systems/services/migration-run.ts';
 export type { PoolerOption } from '../systems/services/pgbouncer.ts';
 export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
@@ -9,7 +18,6 @@ export type { Migration } from '../systems/services/postgres-migration.ts';
 export { type RedisOptions, redis } from '../systems/services/redis.ts';
 export {
   type CommonServiceOptions,
-  type ServiceAccess,
   type ServiceOptions,
   service,
 } from '../systems/services/service.ts';

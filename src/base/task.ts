@@ -2,11 +2,21 @@
  * Tasks are generators that wait for callbacks. They read like async functions, but need no event loop: a task resumes inside
  * the callback that it waits for. So a simulation stays synchronous, and the same code runs on real timers and sockets.
  *
- * An error propagates as an exception. Cancelling a task runs its `finally` blocks, which may wait too.
+ * An error propagates as an exception. Cancelling a task runs its `finally` blocks, which may wait too. If it waits in `all` or `race`,
+ * the blocks of those tasks end first.
  */
 
 export interface Cancellable {
   cancel(): void;
+}
+
+/** A wait for other tasks. They may need time to end after they are cancelled. */
+interface Subtasks {
+  cancelAll(onEnd: (failure: Failure | undefined) => void): void;
+}
+
+interface Failure {
+  readonly error: unknown;
 }
 
 /** Begins a wait. The result, if there is one, is cancelled when the task no longer waits for it. */
@@ -37,12 +47,6 @@ export function perform<T>(task: Task<T>, done: (value: T) => void): Cancellable
 /** Waits for a callback. Only its first call counts. */
 export function* until<T = void>(begin: Begin<T>): Task<T> {
   return (yield begin) as T;
-}
-
-/** Waits for a callback that gets the message of an error, or nothing, and throws that error. */
-export function* untilDone(begin: (done: (error?: string) => void) => void): Task {
-  const error = yield* until<string | undefined>(begin);
-  if (error !== undefined) throw new Error(error);
 }
 
 /** Waits for a promise. Only real time or a simulated program can settle one. */
@@ -121,10 +125,12 @@ function together<T>(
   tasks: readonly Task<T>[],
   isDecisive: (outcome: Outcome<T>) => boolean,
 ): Task<Outcome<T>[]> {
-  return until((resume, fail): Cancellable => {
+  return until((resume, fail): Subtasks => {
     const outcomes: Outcome<T>[] = [];
     const running: Cancellable[] = [];
-    let failure: { readonly error: unknown } | undefined;
+    let failure: Failure | undefined;
+    let onAllEnded = (failed: Failure | undefined): void =>
+      failed === undefined ? resume(outcomes) : fail(failed.error);
     let isDecided = false;
     let left = tasks.length;
     const cancel = (): void => {
@@ -135,9 +141,7 @@ function together<T>(
       outcomes[index] = outcome;
       if (outcome.state === 'failed') failure ??= outcome;
       if (!isDecided && isDecisive(outcome)) cancel();
-      if (--left > 0) return;
-      if (failure === undefined) resume(outcomes);
-      else fail(failure.error);
+      if (--left === 0) onAllEnded(failure);
     };
     if (left === 0) resume(outcomes);
     for (const [index, task] of tasks.entries()) {
@@ -146,28 +150,40 @@ function together<T>(
       if (isDecided) driver.cancel();
       else driver.advance('next', undefined);
     }
-    return { cancel };
+    return {
+      cancelAll(onCancelled): void {
+        onAllEnded = onCancelled;
+        if (left === 0) onCancelled(undefined);
+        else cancel();
+      },
+    };
   });
 }
 
-const isCancellable = (value: unknown): value is Cancellable =>
-  typeof (value as Partial<Cancellable> | undefined)?.cancel === 'function';
+function cancelWait(wait: unknown, onEnd: (failure: Failure | undefined) => void): void {
+  const given = wait as Partial<Cancellable & Subtasks> | undefined;
+  if (given?.cancelAll !== undefined) return given.cancelAll(onEnd);
+  given?.cancel?.();
+  onEnd(undefined);
+}
 
 class Driver<T> implements Cancellable {
   readonly #task: Task<T>;
   readonly #onEnd: (outcome: Outcome<T>) => void;
-  #state: 'suspended' | 'running' | 'ended' = 'suspended';
+  #state: 'suspended' | 'running' | 'beginning' | 'ended' = 'suspended';
   #cancellation: 'none' | 'requested' | 'begun' = 'none';
   /** Counts the steps of the task, so that a late callback of an earlier wait can be ignored. */
   #step = 0;
-  #wait: Cancellable | undefined;
+  #wait: unknown;
+  /** A subtask has failed while it was cancelled. A cancelled task cannot catch that error, so it ends with it. */
+  #failure: Failure | undefined;
 
   constructor(task: Task<T>, onEnd: (outcome: Outcome<T>) => void) {
     this.#task = task;
     this.#onEnd = onEnd;
   }
 
-  /** A task that is running at this moment is cancelled at its next wait. */
+  /** A task that is running at this moment is cancelled at its next wait, or as soon as that wait has begun. */
   cancel(): void {
     if (this.#state === 'ended' || this.#cancellation !== 'none') return;
     this.#cancellation = 'requested';
@@ -196,7 +212,9 @@ class Driver<T> implements Cancellable {
   #begin(begin: Begin<unknown>): void {
     const step = this.#step;
     const resume = (value: unknown): void => {
-      if (step === this.#step) this.advance('next', value);
+      if (step !== this.#step) return;
+      if (this.#cancellation === 'requested') this.#unwind();
+      else this.advance('next', value);
     };
     // If no task can catch the error any more, it must still not get lost.
     const fail = (error: unknown): void => {
@@ -204,26 +222,29 @@ class Driver<T> implements Cancellable {
       this.advance('throw', error);
     };
     let wait: unknown;
+    this.#state = 'beginning';
     try {
       wait = begin(resume, fail);
     } catch (error) {
       fail(error);
     }
-    if (!isCancellable(wait)) return;
-    if (step === this.#step) this.#wait = wait;
-    // The task was cancelled while the wait began.
-    else if (this.#cancellation === 'begun') wait.cancel();
+    if (step !== this.#step) return;
+    this.#wait = wait;
+    this.#state = 'suspended';
+    if (this.#cancellation === 'requested') this.#unwind();
   }
 
   #unwind(): void {
     this.#cancellation = 'begun';
     this.#step++;
-    this.#wait?.cancel();
-    this.advance('return', undefined);
+    cancelWait(this.#wait, (failure) => {
+      this.#failure = failure;
+      this.advance('return', undefined);
+    });
   }
 
   #end(outcome: Outcome<T>): void {
     this.#state = 'ended';
-    this.#onEnd(outcome);
+    this.#onEnd(this.#failure === undefined ? outcome : { state: 'failed', ...this.#failure });
   }
 }

@@ -1,13 +1,8 @@
 /** Model-based testing: a user's model drives the user's system step for step. */
 import type { AnyActions, Model } from '../../spec/kernel/model.ts';
 import { isRecord } from '../../spec/kernel/value.ts';
+import { checkOptionsBy, RULES, type Rule, whole } from '../harness/support/arguments.ts';
 import { Audit } from '../harness/world/programs/audit.ts';
-import {
-  checkOptionsBy,
-  RULES,
-  type Rule,
-  whole,
-} from '../harness/world/programs/script-arguments.ts';
 import type { Simulation } from '../harness/world/programs/simulate.ts';
 import { Attempt, type Failure, type Setup } from './attempt.ts';
 import { Coverage } from './coverage.ts';

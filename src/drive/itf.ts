@@ -9,11 +9,7 @@ import { decodeText } from '../base/decode-text.ts';
 import { exactText } from '../base/exact-text.ts';
 import { messageOf } from '../base/thrown.ts';
 import { parseExactJson } from '../checker/history/json.ts';
-import {
-  checkArgument,
-  checkOptionsBy,
-  RULES,
-} from '../harness/world/programs/script-arguments.ts';
+import { checkArgument, checkOptionsBy, RULES } from '../harness/support/arguments.ts';
 import { plainData, plainMap, plainSet } from './plain-data.ts';
 import type { Behaviour } from './types.ts';
 

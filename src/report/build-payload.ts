@@ -54,11 +54,13 @@ export function buildPayload(input: ReportInput): Payload {
   const failure = failureOf(input);
   const example = failure?.example;
   const nodeWord = nodeWordOf(input.plan);
+  const background = input.plan?.background ?? [];
   const found = input.result.checks.flatMap((check) => check.anomalies);
   return {
     v: PAYLOAD_VERSION,
     end,
-    nodes: input.result.nodes,
+    nodes: input.result.nodes + background.length,
+    background,
     nodeWord,
     positionName: positionHeading(input.history, input.protocol) ?? null,
     operations: operationColumns(operations, dictionary, input.protocol),
@@ -71,7 +73,7 @@ export function buildPayload(input: ReportInput): Payload {
       example === undefined
         ? null
         : { ...exampleOf(example), text: operationText(example, nodeWord) },
-    cut: failure === undefined ? null : cutOf(failure, input.result.nodes),
+    cut: failure === undefined ? null : cutOf(failure, input.result.nodes + background.length),
     messageTrace: input.messageTrace === undefined ? null : printableTrace(input.messageTrace),
     loss: payloadLoss(input),
     opening: failure === undefined ? null : openingOf(failure, input),

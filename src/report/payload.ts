@@ -124,6 +124,8 @@ export interface Payload {
   /** Nanoseconds that the axis spans. */
   readonly end: number;
   readonly nodes: number;
+  /** The names of the processes of the last nodes, which serve no requests. */
+  readonly background: readonly string[];
   readonly nodeWord: NodeWord;
   /** The system's name for the column `position`. Null if the run has no positions. */
   readonly positionName: string | null;

@@ -12,13 +12,10 @@ import {
   transactionCheck,
 } from '../../src/api/checker.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import {
-  defineSystem,
-  type Node,
-  Refused,
-  type SystemDefinition,
-} from '../../src/harness/define/define-system.ts';
+import { defineSystem } from '../../src/harness/define/define-system.ts';
 import { defineWorkload } from '../../src/harness/define/define-workload.ts';
+import { Refused } from '../../src/harness/define/refused.ts';
+import type { Node, SystemDefinition } from '../../src/harness/define/system-definition.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { RunResult } from '../../src/harness/interfaces/result.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';

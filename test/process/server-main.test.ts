@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { findFreePorts } from '../../src/harness/world/process/free-ports.ts';
+import { findFreePorts } from '../../src/harness/world/real/free-ports.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
 
 let bundle: ServerBundle;

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { ServerProcess } from '../../src/harness/world/real/server-process.ts';
-import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-server-process-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -13,7 +12,7 @@ const pass = (ms: number): Promise<void> => new Promise((passed) => setTimeout(p
 test('the signal that kills one life of a server never reaches the next one', async () => {
   const exits: unknown[] = [];
   const server = new ServerProcess({
-    ...{ node: 1, directory: folder, clientHost: '127.0.0.1', clientPort: 1, system: zookeeper },
+    ...{ node: 1, directory: folder, clientHost: '127.0.0.1', clientPort: 1 },
     program: { command: ['sleep', '60'] },
     onExit: (exit) => exits.push(exit),
   });

@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { PRELOAD } from '../../src/harness/interfaces/service-program.ts';
+import { PRELOAD } from '../../src/harness/interfaces/group.ts';
 import { startOrder, visiblePaths } from '../../src/harness/world/stepped/launch.ts';
 import { Stepper } from '../../src/harness/world/stepped/stepper.ts';
 import { buildOf, C_FOLDER, stepperTools } from '../../src/harness/world/stepped/stepper-tools.ts';

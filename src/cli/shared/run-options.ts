@@ -191,7 +191,7 @@ export function parseRunOptions(
   const isAdded = (kind: FaultKind): boolean => {
     const occasion = occasionOf(kind);
     if (occasion === 'always') return !usualFaults.includes(kind.name);
-    return isOfFile && occasion !== 'on-request';
+    return isOfFile && (occasion === 'test-files' || occasion === 'phases');
   };
   const own = [...kinds.values()].filter(isAdded);
   const usual = [...usualFaults, ...own.map(({ name }) => name)];

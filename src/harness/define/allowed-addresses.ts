@@ -1,6 +1,7 @@
 /** Reads the option `allowedAddresses` of a system. */
+
+import type { HostAndPort } from '../interfaces/node-address.ts';
 import type { AllowedAddresses } from '../interfaces/sandbox.ts';
-import type { HostAndPort } from '../interfaces/service-program.ts';
 import { HarnessError } from '../support/harness-error.ts';
 
 const HOST_AND_PORT = /^(?:([\w.-]+)|\[([\da-f:]+)\]):([1-9]\d{0,4})$/i;

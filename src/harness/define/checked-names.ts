@@ -1,7 +1,8 @@
 /** Types with which the compiler finds a misspelt operation or fault. A name that is not a literal is checked when the test runs. */
-import type { ServiceFault } from '../nemesis/service-faults.ts';
+import type { ProcessFault } from '../nemesis/process-faults.ts';
 
 declare const EXPORTS: unique symbol;
+declare const FAULTS: unique symbol;
 
 /**
  * The path of a module, with the type of its exports. The compiler then checks the names and values of operations.
@@ -51,9 +52,26 @@ export type BuiltInFault =
   | ('reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment' | 'half-open')
   | ('late-reply' | 'blackhole');
 
+/** A fault of a service, without the name of the service in front. */
+export type ServiceFault =
+  | ('reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment' | 'half-open')
+  | ('late-reply' | 'blackhole' | 'cut' | 'delay' | 'partition')
+  | ('kill' | 'power-loss' | 'sigterm' | 'pause')
+  | ('clock-bump' | 'clock-strobe' | 'clock-rate' | 'slow-disk' | 'disk-full' | 'disk-error')
+  | ('read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall')
+  | ('switchover' | 'lag' | 'promote');
+
+/** Carries the names of a service's `errors` for the compiler. */
+export interface OwnFaults<Own extends string> {
+  /** @hidden */
+  readonly [FAULTS]?: Own;
+}
+
 /** A service of the user's own may have any faults. */
 type FaultOfService<Access> = Access extends { readonly directUrl: string }
-  ? ServiceFault
+  ?
+      | ServiceFault
+      | (typeof FAULTS extends keyof Access ? NonNullable<Access[typeof FAULTS]> & string : never)
   : Access extends { readonly directConnectString: string }
     ? 'cut' | 'delay' | 'expire' | 'reset' | 'lose-reply' | 'lose-renewal' | 'kill' | 'outage'
     : string;
@@ -67,6 +85,7 @@ export type Observed<Member extends PropertyKey, Own extends string> = {
 export type FaultsOf<Uses, Member, Own extends string> =
   | ('faults' extends Member ? Own : never)
   | ('compose' extends Member ? `${string}-${ServiceFault}` : never)
+  | ('processes' extends Member ? `${string}-${ProcessFault}` : never)
   | { [Name in keyof Uses & string]: `${Name}-${FaultOfService<Uses[Name]>}` }[keyof Uses & string];
 
 type Misspelt<Named extends string, Fault> = Named extends Fault | BuiltInFault

@@ -18,13 +18,13 @@ import { isBuiltInName } from '../nemesis/faults.ts';
 import { STEP_RETRY_MS, STEP_TIMEOUT_MS, withinLimit } from '../nemesis/own-steps.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { isServingMode, probeModes } from '../world/shared/ensemble.ts';
-import type { Node } from './define-system.ts';
 import {
   checkMilliseconds,
   refuseUnknownMembers,
   requireMembers,
   withCheckedChance,
 } from './required-members.ts';
+import type { Node } from './system-definition.ts';
 
 /** One use of a fault. All its functions get the same object. */
 export interface Strike<Port extends string = string> {
@@ -112,12 +112,13 @@ export function defineFault<Port extends string = string, Name extends string = 
   refuseUnknownMembers(subject, definition, members);
   const tags: FaultTag[] = ['slow-steps'];
   if (definition.isAlone === true) tags.push('alone');
-  if (definition.isOnRequest === true) tags.push('on-request');
   return {
     name,
     title,
     family: 'own',
     tags,
+    ...(definition.isOnRequest === true && { occasion: 'on-request' }),
+    ...(definition.isAlone === true && { disturbs: () => true }),
     needs: isRole(definition.target)
       ? [{ of: 'addresses' }, { of: 'roles' }]
       : [{ of: 'addresses' }],

@@ -11,8 +11,8 @@ import type { WorkloadParams } from '../interfaces/workload.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { GeneratedOperations, PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson, textHash } from '../plan/plan-hash.ts';
+import { checkArgument } from '../support/arguments.ts';
 import { HarnessError, InputError } from '../support/harness-error.ts';
-import { checkArgument } from '../world/programs/script-arguments.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
 import { withCheckedChance } from './required-members.ts';
 

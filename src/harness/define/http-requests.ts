@@ -5,9 +5,9 @@ import { FINAL_CLIENT_ID, textField } from '../../checker/report.ts';
 import { type ClassifyError, speaksHttp } from '../interfaces/client-driver.ts';
 import type { System } from '../interfaces/system.ts';
 import type { OperationContext } from '../interfaces/workload.ts';
+import { checkArgument, RULES, type Rule } from '../support/arguments.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { noteCredentials, noteSecrets } from '../support/secrets.ts';
-import { checkArgument, RULES, type Rule } from '../world/programs/script-arguments.ts';
 import type { Draft } from './drawn-operations.ts';
 import {
   type HttpClient,

@@ -4,8 +4,8 @@ import { factsOf } from '../facts/facts.ts';
 import type { Invariant } from '../interfaces/invariant.ts';
 import type { WorkloadChecker } from '../interfaces/workload.ts';
 import { checkInvariant, promiseOf } from '../judge/invariants.ts';
+import { checkArgument } from '../support/arguments.ts';
 import { HarnessError } from '../support/harness-error.ts';
-import { checkArgument } from '../world/programs/script-arguments.ts';
 import { refuseUnknownMembers } from './required-members.ts';
 
 /** One entry of `invariants`. It has one of the three queries, which runs in a read-only session of PostgreSQL. */

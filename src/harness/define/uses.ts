@@ -11,7 +11,6 @@ import { HarnessError } from '../support/harness-error.ts';
 export function faultsOfUsed(
   system: string,
   uses: Readonly<Record<string, UsedService>>,
-  _own: readonly FaultKind[],
 ): readonly FaultKind[] {
   const invalid = (what: string, next: string): HarnessError =>
     new HarnessError('definition-invalid', `\`uses\` of the system ${system} ${what}`, next);
@@ -34,9 +33,9 @@ export function faultsOfUsed(
 }
 
 /** `start` is not copied, because it records whether the program reads it. */
-export function withAccess<Uses>(start: NodeStart, { uses }: NodeAddress): NodeStart & Uses {
+export function withAccess(start: NodeStart, { uses }: NodeAddress): NodeStart {
   return {
-    ...(uses as Uses),
+    ...uses,
     get count() {
       return start.count;
     },

@@ -10,6 +10,7 @@ import { conditionOf, type DrawContext, type FaultKind, hasTag } from '../interf
 import { sparedNodes } from '../interfaces/node-kinds.ts';
 import { observerOf } from '../interfaces/observer.ts';
 import { clusterFor, type Triggers } from '../interfaces/planner.ts';
+import { backgroundOf } from '../interfaces/processes.ts';
 import { askedRolesOf, reportsRoles } from '../interfaces/roles.ts';
 import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
@@ -44,6 +45,7 @@ import {
   type RunningCluster,
   type SimulationKnobs,
 } from '../plan/plan.ts';
+import type { Trigger } from '../plan/plan-fault.ts';
 import { drawPhases } from './phases.ts';
 import {
   checkOperations,
@@ -163,6 +165,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     faults.some(waitsForSystem) || waits > 0
       ? reserveForWaits(
           faults,
+          faultKindsOf(system),
           meanPauseMs(options),
           waits,
           Math.max(progressMs ?? 0, Number(failoverProgressMs) || 0),
@@ -194,6 +197,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     workload: workload.name,
     workloadParams,
     cluster,
+    background: system.background && backgroundOf(system).map(({ name }) => name),
     knobs: {
       ...knobs,
       operationTimeoutMs: limits?.timeoutMs ?? knobs.operationTimeoutMs,
@@ -217,7 +221,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       timeoutMs: Math.max(
         60_000,
         progressMs ?? 0,
-        ...faults.flatMap(({ servingWithinMs }) => servingWithinMs ?? []),
+        ...faults.flatMap(({ start }) => start.servingWithinMs ?? []),
       ),
       ...(knobPrng && system.planner?.ending?.(cluster, params, stream('end'))),
       quietMs: final === undefined || hasTrialReads(final) ? undefined : final.quietMs,
@@ -304,6 +308,7 @@ function scriptOf(
     seed,
     nodes,
     kinds: faultKindsOf(system),
+    background: backgroundOf(system).map(({ name }) => name),
     acts: Object.values({
       ...system.planner?.triggers,
       ...observerOf(system, 'logs')?.steps,
@@ -325,8 +330,7 @@ function mayFailOver(
   const timeMs = askedRolesOf(system)?.failoverMs;
   if (nodes < 2 || (failoverMs ?? timeMs) === 'never') return false;
   return faults.some(
-    ({ kind, failover }) =>
-      (hasRoles || failover !== undefined) && leavesAlive(kindNamed(kind, system)),
+    ({ kind, end }) => (hasRoles || end.on === 'failover') && leavesAlive(kindNamed(kind, system)),
   );
 }
 
@@ -461,7 +465,7 @@ function drawTrigger(
   { frequent, rare }: Triggers,
   prng: Prng,
   shareMs: number,
-): NonNullable<PlanFault['when']> | undefined {
+): Trigger | undefined {
   if (!prng.chance(450)) return undefined;
   const isRare = prng.chance(600) || frequent.length === 0;
   const act = prng.pick(isRare ? rare : frequent);
@@ -514,14 +518,16 @@ function drawLane(
     const id = `f${firstId + faults.length + 1}`;
     faults.push({
       id,
-      at: atMs,
-      ...(when === undefined ? {} : { when }),
-      ...(hasTag(kind, 'alone') ? { servingWithinMs: MIN_SERVING_LIMIT_MS } : {}),
-      ...(hasTag(kind, 'slow-steps') ? { stopsClock: true } : {}),
       kind: kind.name,
       target: when === undefined ? target : aimed(target, stream(`aim/${id}`)),
       params,
-      heal: { after: holdMs },
+      start: {
+        ...(when === undefined ? { on: 'time' } : { on: 'event', when }),
+        atMs,
+        ...(hasTag(kind, 'alone') && { servingWithinMs: MIN_SERVING_LIMIT_MS }),
+      },
+      end: { on: 'time', afterMs: holdMs },
+      ...(hasTag(kind, 'slow-steps') && { stopsClock: true }),
     });
     // After a short gap, the next fault begins while the ensemble still recovers from this one.
     const gapMs =

@@ -6,19 +6,11 @@ import {
   hasTag,
   type Manner,
   mannerOf,
+  type Occasion,
+  type Series,
 } from '../interfaces/fault-kind.ts';
 import { faultKinds } from '../nemesis/faults.ts';
 import type { PlanPhase } from '../plan/plan.ts';
-
-/**
- * The runs in which a fault is generated although nobody has named it.
- *
- * - `always`: for every system.
- * - `test-files`: only for the system of a test file.
- * - `phases`: the same, but only in the later phases of the default run. A short run has none.
- * - `on-request`: in none.
- */
-export type Occasion = 'always' | 'test-files' | 'phases' | 'on-request';
 
 const RARE_BREAKS = ['close', 'truncate', 'fragment', 'half-open', 'late-reply', 'blackhole'];
 const CLOCKS = ['clock-bump', 'clock-strobe', 'clock-rate'];
@@ -33,12 +25,6 @@ const BUILT_IN: readonly (readonly [Occasion, readonly string[]])[] = [
   ['phases', [...RARE_BREAKS, 'sigterm']],
 ];
 
-/** These faults of a service, and those that make it refuse, run only in phases. Its other faults always run. */
-const OF_SERVICES_IN_PHASES = [...RARE_BREAKS, 'sigterm', 'pause', 'stall'];
-
-/** These faults of a service run in the first phase, and have a series too. */
-const OF_REPLICAS = ['lag', 'promote'];
-
 /** The sizes of the clusters in which a fault does most, where that is not three nodes. Of four, neither half is a quorum. */
 export const BEST_NODES: Readonly<Record<string, number>> = {
   'partition-halves': 4,
@@ -46,11 +32,7 @@ export const BEST_NODES: Readonly<Record<string, number>> = {
 };
 
 export function occasionOf(kind: FaultKind): Occasion {
-  if (hasTag(kind, 'on-request')) return 'on-request';
-  if (kind.service !== undefined) {
-    const isLate = hasTag(kind, 'refuses') || OF_SERVICES_IN_PHASES.includes(ownNameOf(kind));
-    return isLate ? 'phases' : 'always';
-  }
+  if (kind.occasion !== undefined) return kind.occasion;
   if (kind.family === 'own') return 'always';
   return BUILT_IN.find(([, names]) => names.includes(kind.name))?.[0] ?? 'on-request';
 }
@@ -84,38 +66,25 @@ export interface Phase {
   /** Present if it is one fault of this length, in a run of the default length. */
   readonly longMs?: number;
   readonly isOutage?: true;
-  /** Its fault can leave a node stuck, which ends the run. So only the outage comes after it. */
-  readonly isLasting?: true;
   /** The node that its fault takes, in place of a drawn one. */
   readonly pick?: 'primary' | 'follower';
   /** Its fault gets no share of the time limit, because it is usually left out. Otherwise the run waits for it. */
   readonly isExtra?: true;
   /** Present if each choice runs so often, one fault after the other. Their time comes on top of the time limit. */
   readonly series?: Series;
+  /** Each fault of its series waits for a rare write of a node to a service, and takes that node. */
+  readonly followsWrites?: true;
 }
 
-export interface Series {
-  readonly turns: number;
-  readonly holdMs: readonly [least: number, most: number];
-  /** Each fault waits for a rare write of a node to a service, and takes that node. */
-  readonly followsWrite?: true;
-}
+export const isLasting = ({ series }: Phase): boolean => series?.isLasting === true;
 
 /** It outlasts the usual failure detectors, of up to 20 s, and an election. */
 const PARTITION_MS = 24_000;
 /** It outlasts the usual timeouts of a call, of up to 5 s, and the next request. */
 const LATE_MS = 6500;
-const LATE_REPLIES: Series = { turns: 1, holdMs: [LATE_MS, LATE_MS] };
-/** A client has to reconnect in this time. */
-const FAILOVERS: Series = { turns: 1, holdMs: [2000, 3000] };
-/** A consumer has to poll in this time. The stalled transaction may also be its own, so there are several. */
-const STALLS: Series = { turns: 4, holdMs: [300, 1400] };
-/** A client has to write and then read in this time. */
-const LAGS: Series = { turns: 2, holdMs: [1500, 2500] };
-/** Clients reach the new primary in this time, while it has no replica. */
-const PROMOTIONS: Series = { turns: 1, holdMs: [1000, 2000] };
+const LATE_REPLIES: Series = { turns: 1, holdMs: [LATE_MS, LATE_MS], load: 'light' };
 /** The next rare write may follow at once, and is missed while a node is down. */
-const KILLS_AFTER_WRITES: Series = { turns: 10, holdMs: [50, 150], followsWrite: true };
+const KILLS_AFTER_WRITES: Series = { turns: 10, holdMs: [50, 150], load: 'light' };
 
 export interface Shape {
   /** False if the nodes have no ports. */
@@ -133,12 +102,8 @@ export function phasesFor(
   const ofServices = groupsOf(kinds.filter((kind) => kind.service && hasOwnPhase(kind))).map(
     (group) => prng.shuffle(group),
   );
-  const named = (name: string): Choice[] =>
-    ofServices.filter(([kind]) => ownNameOf(kind as FaultKind) === name);
-  const [failovers, stalls] = [[...named('failover'), ...named('switchover')], named('stall')];
-  const [lags, promotions] = [named('lag'), named('promote')];
-  const inOwnSeries = [...failovers, ...stalls, ...lags, ...promotions];
-  const others = ofServices.filter((one) => !inOwnSeries.includes(one));
+  const bySeries = Map.groupBy(ofServices, ([kind]) => kind?.series);
+  const others = bySeries.get(undefined) ?? [];
   const ofNodes = kinds.filter((kind) => !kind.service && hasOwnPhase(kind)).map((kind) => [kind]);
   const where = (choices: readonly Choice[], test: (kind: FaultKind) => unknown): Choice[] =>
     prng.shuffle(choices.filter(([kind]) => test(kind as FaultKind)));
@@ -157,18 +122,18 @@ export function phasesFor(
     weight,
     load: prng.pick(['steady', 'bursts'] as const),
   });
-  const inSeries = (
-    title: string,
-    choices: readonly Choice[],
-    series: Series,
-    load: Phase['load'],
-  ): Phase => ({
+  const inSeries = (title: string, choices: readonly Choice[], series: Series): Phase => ({
     title,
     choices,
     series,
     weight: 0,
-    load,
+    load: series.load,
   });
+  const ownSeries = [...bySeries]
+    .flatMap(([series, choices]) =>
+      series === undefined ? [] : inSeries(titleOf(choices), choices.flatMap(alone), series),
+    )
+    .sort((one, other) => Number(isLasting(one)) - Number(isLasting(other)));
   const long = (title: string, choices: readonly Choice[], longMs: number): Phase => ({
     title,
     choices,
@@ -197,14 +162,11 @@ export function phasesFor(
   const plainKills = ofNodes.filter(([kind]) => hasDatabase && kind?.name === 'kill');
   const phases: Phase[] = [
     { ...long('a long outage', [outage], outageMs), isOutage: true },
-    inSeries('kills after a rare write', plainKills, KILLS_AFTER_WRITES, 'light'),
-    inSeries(titleOf(stalls), stalls.flatMap(alone), STALLS, 'steady'),
-    inSeries(titleOf(lags), lags.flatMap(alone), LAGS, 'steady'),
-    inSeries(titleOf(promotions), promotions.flatMap(alone), PROMOTIONS, 'steady'),
     {
-      ...inSeries(titleOf(failovers), failovers.flatMap(alone), FAILOVERS, 'light'),
-      isLasting: true,
+      ...inSeries('kills after a rare write', plainKills, KILLS_AFTER_WRITES),
+      followsWrites: true,
     },
+    ...ownSeries,
     ...inManner('breaks').map((choice) => short([choice], 4)),
     short(pauses, 5, 'pauses that outlast a lease'),
     // Leaders lose their leases in failovers. With services, no other fault lasts until a node that waits for the lead has lost its own.
@@ -220,7 +182,7 @@ export function phasesFor(
       ...(!isReplicated && { isExtra: true }),
     },
     long('late replies', delays, LATE_MS),
-    inSeries('late replies', delays.flatMap(alone).slice(1), LATE_REPLIES, 'light'),
+    inSeries('late replies', delays.flatMap(alone).slice(1), LATE_REPLIES),
     ...inManner('refuses').map((choice) => short([choice], 2)),
     long(`a long ${titleOf(longSilences)}`, longSilences, 11_000),
     short([...inManner(undefined), ...shortSilences], 3),
@@ -243,7 +205,7 @@ export const hasOwnPhase = (kind: FaultKind): boolean =>
   (kind.service !== undefined &&
     (mannerOf(kind) !== undefined ||
       occasionOf(kind) === 'phases' ||
-      OF_REPLICAS.includes(ownNameOf(kind)) ||
+      kind.series !== undefined ||
       !hasTag(kind, 'slow-steps')));
 
 /** Groups the faults of services by the rest of their names. */

@@ -12,16 +12,18 @@ import {
   hasTag,
   type Manner,
   mannerOf,
+  type Series,
 } from '../interfaces/fault-kind.ts';
-import { ACKNOWLEDGED, type PlanFault, type PlanPhase, SERVICE_WRITE } from '../plan/plan.ts';
+import type { PlanFault, PlanPhase } from '../plan/plan.ts';
+import { ACKNOWLEDGED, lengthOf, startingAt } from '../plan/plan-fault.ts';
 import {
   type Choice,
   groupsOf,
   hasOwnPhase,
+  isLasting,
   occasionOf,
   type Phase,
   phasesFor,
-  type Series,
   type Shape,
 } from './phase-table.ts';
 
@@ -80,15 +82,19 @@ export function drawPhases(options: PhaseOptions): Phased {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
-const endOf = ({ at = 0, heal }: PlanFault): number => at + (heal === 'final' ? 0 : heal.after);
+const endOf = (fault: PlanFault): number => fault.start.atMs + lengthOf(fault);
+const endingInCall = (fault: PlanFault): PlanFault => ({
+  ...fault,
+  end: { on: 'time', afterMs: lengthOf(fault), endsInCall: true },
+});
 const isOfService = ({ choices }: Phase): boolean => choices[0]?.[0]?.service !== undefined;
 
 /** The kills after rare writes follow the other faults of nodes, which have shown what a restart or a takeover writes. */
 function rankOf(phase: Phase): number {
   if (phase.isOutage) return 4;
-  if (phase.isLasting) return 3;
+  if (isLasting(phase)) return 3;
   if (isOfService(phase)) return 2;
-  return phase.series?.followsWrite ? 1 : 0;
+  return phase.followsWrites ? 1 : 0;
 }
 
 /** A short run has shorter long faults. */
@@ -175,7 +181,7 @@ class PhaseWriter {
     for (const fault of drawn) {
       const chain = this.#prng.shuffle(groupOf(fault.kind) ?? []).map(({ name }) => name);
       const id = round === 0 ? fault.id : `${fault.id}r${round}`;
-      const moved = { ...fault, id, at: this.#atMs + (fault.at ?? 0) };
+      const moved = { ...startingAt(fault, this.#atMs + fault.start.atMs), id };
       this.#addChain(chain.length === 0 ? [moved] : chain.map((kind) => ({ ...moved, kind })));
     }
     this.#atMs += Math.max(lengthMs, ...drawn.map(endOf));
@@ -220,17 +226,17 @@ class PhaseWriter {
   }
 
   /** The faults are all due at the start of the phase. Each waits for the one before it, and the next phase for the last. */
-  #addSeries({ choices, load }: Phase, { turns, holdMs, followsWrite }: Series): void {
+  #addSeries({ choices, load, followsWrites }: Phase, { turns, holdMs }: Series): void {
     const withinMs = Math.floor(RARE_WRITE_SHARE * this.#options.timeLimitMs);
     this.phases.push({ at: this.#atMs, load });
     for (let turn = 0; turn < turns; turn++) {
       for (const kind of choices.flat()) {
         const at = this.#atMs + LEAD_MS + turn * SERIES_STEP_MS;
+        const fault = this.#faultOf(kind, at, this.#prng.int(...holdMs));
         this.faults.push({
-          ...this.#faultOf(kind, at, this.#prng.int(...holdMs)),
-          ...(hasTag(kind, 'delays') && { endsInCall: true }),
-          ...(followsWrite && {
-            when: { act: SERVICE_WRITE, nth: 1, withinMs },
+          ...(hasTag(kind, 'delays') ? endingInCall(fault) : fault),
+          ...(followsWrites && {
+            start: { on: 'write', atMs: at, withinMs },
             target: { pick: 'reporter' },
           }),
         });
@@ -248,16 +254,17 @@ class PhaseWriter {
     // Calls that wait during an outage matter too, so the silence ends before it does.
     const silence = isOutage && { silentMs: leadMs + Math.floor(holdMs * 0.7) };
     this.phases.push({ at: this.#atMs, load, ...silence });
-    const nodes = Array.from({ length: this.#options.draw.nodes }, (_, index) => index + 1);
     this.#addChain(
       (isExtra ? choice : this.#chainOf(choice))
         .filter((kind) => !hasTag(kind, 'breaks'))
-        .map((kind) => ({
-          ...this.#faultOf(kind, this.#atMs + leadMs, holdMs),
-          ...(kind.service && { target: { nodes } }),
-          ...(pick !== undefined && { target: { pick } }),
-          ...((hasTag(kind, 'silences') || hasTag(kind, 'delays')) && { endsInCall: true }),
-        })),
+        .map((kind) => {
+          const fault = this.#faultOf(kind, this.#atMs + leadMs, holdMs);
+          return {
+            ...(hasTag(kind, 'silences') || hasTag(kind, 'delays') ? endingInCall(fault) : fault),
+            ...(kind.service && { target: { pick: 'all' } }),
+            ...(pick !== undefined && { target: { pick } }),
+          };
+        }),
     );
   }
 
@@ -268,11 +275,11 @@ class PhaseWriter {
     const refusal = hasOptionalParam(kind, 'refusesAfterMs') && { refusesAfterMs: holdMs >> 1 };
     return {
       id,
-      at,
       kind: kind.name,
       target,
       params: { ...params, ...refusal },
-      heal: { after: holdMs },
+      start: { on: 'time', atMs: at },
+      end: { on: 'time', afterMs: holdMs },
     };
   }
 
@@ -283,24 +290,22 @@ class PhaseWriter {
   #aimed(kind: FaultKind, fault: PlanFault): PlanFault {
     const isOfOne = 'pick' in fault.target && fault.target.pick !== 'all';
     const { nodes } = this.#options.draw;
-    const ending = hasTag(kind, 'silences') && kind.service && { endsInCall: true };
-    if (hasTag(kind, 'silences') && isOfOne && nodes > 1 && !hasTag(kind, 'slow-steps'))
-      return {
-        ...fault,
-        ...ending,
-        takeoverMs: Math.floor(TAKEOVER_SHARE * Math.min(PHASES_MS, this.#options.timeLimitMs)),
-      };
+    const held = hasTag(kind, 'silences') && kind.service ? endingInCall(fault) : fault;
+    if (hasTag(kind, 'silences') && isOfOne && nodes > 1 && !hasTag(kind, 'slow-steps')) {
+      const withinMs = Math.floor(TAKEOVER_SHARE * Math.min(PHASES_MS, this.#options.timeLimitMs));
+      return { ...held, end: { ...held.end, on: 'takeover', afterMs: lengthOf(held), withinMs } };
+    }
     if (hasOptionalParam(kind, 'message') && this.#resets++ % 2 === 0) {
       const message = MESSAGES[(this.#resets >> 1) % MESSAGES.length] as number;
       return { ...fault, params: { ...fault.params, message } };
     }
-    if (!hasTag(kind, 'stops')) return { ...fault, ...ending };
+    if (!hasTag(kind, 'stops')) return held;
     const turn =
       hasOptionalParam(kind, 'afterChanges') && (isOfOne || nodes === 1) ? this.#kills++ : -1;
     const when = { act: ACKNOWLEDGED, nth: this.#prng.int(1, 8), withinMs: ACKNOWLEDGED_WITHIN_MS };
     return {
       ...fault,
-      when,
+      start: { ...fault.start, on: 'event', when },
       ...(turn % 2 === 0 && {
         params: { ...fault.params, afterChanges: this.#prng.pick(CHANGES) },
       }),
@@ -317,7 +322,11 @@ class PhaseWriter {
     const idOf = (place: number): string => (place === 0 ? first.id : `${first.id}-${place}`);
     this.faults.push(
       first,
-      ...others.map((fault, place) => ({ ...fault, id: idOf(place + 1), insteadOf: idOf(place) })),
+      ...others.map((fault, place) => ({
+        ...fault,
+        id: idOf(place + 1),
+        start: { ...fault.start, insteadOf: idOf(place) },
+      })),
     );
   }
 }

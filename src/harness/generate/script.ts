@@ -13,6 +13,7 @@ import {
 import type { ScriptStep, ScriptTarget } from '../interfaces/script-step.ts';
 import { type FaultKinds, injects, laneOf } from '../nemesis/faults.ts';
 import type { FaultTarget, Plan, PlanClient, PlanFault, PlanOperation } from '../plan/plan.ts';
+import { type FaultStart, lengthOf, operationOf, type Trigger } from '../plan/plan-fault.ts';
 import { HarnessError } from '../support/harness-error.ts';
 
 /** The step that cuts all links between these groups of nodes. */
@@ -51,6 +52,8 @@ export interface ScriptContext extends DrawContext {
   readonly seed: string;
   readonly hasRoles: boolean;
   readonly kinds: FaultKinds;
+  /** The name of the process of each background node. */
+  readonly background?: readonly string[];
   /** The protocol steps that the system reports. */
   readonly acts: readonly string[];
   readonly servingWithinMs: number;
@@ -65,7 +68,7 @@ export interface PlannedScript {
 /** Throws HarnessError for a mistake, with the number of its step. */
 export function planScript(script: readonly ScriptStep[], context: ScriptContext): PlannedScript {
   const { faults, endMs } = planSteps(script, '', 0, context);
-  const ordered = faults.filter(({ isScripted }) => isScripted === true);
+  const ordered = faults.filter(({ start }) => start.on === 'script');
   for (const [index, fault] of ordered.entries()) {
     if (injects(fault.kind, 'pause')) checkPause(fault, ordered.slice(0, index), context);
   }
@@ -90,7 +93,7 @@ export function withAwaitedOperations(
   faults: readonly PlanFault[],
   all: Iterable<PlanOperation>,
 ): PlanClient {
-  const awaited = new Set(faults.flatMap(({ during }) => during ?? []));
+  const awaited = new Set(faults.flatMap((fault) => operationOf(fault) ?? []));
   if (client.generated === undefined || awaited.size === 0) return client;
   const ops = [...all];
   return { ...client, ops: ops.slice(0, ops.findLastIndex(({ id }) => awaited.has(id)) + 1) };
@@ -98,11 +101,12 @@ export function withAwaitedOperations(
 
 /** Throws HarnessError if a fault waits for an operation that no client has. */
 export function checkOperations(faults: readonly PlanFault[], clients: Plan['clients']): void {
-  for (const { kind, during } of faults) {
+  for (const fault of faults) {
+    const during = operationOf(fault);
     if (during === undefined || clients.some(({ ops }) => ops.some(({ id }) => id === during)))
       continue;
     throw mistake(
-      `the step ${kind} of the script`,
+      `the step ${fault.kind} of the script`,
       `has \`withOperation\` ${JSON.stringify(during)}, but no client has this operation`,
       `Write the id of an operation, such as ${clients[0]?.ops[0]?.id ?? 'c0-0'}.`,
     );
@@ -157,6 +161,13 @@ function planStep(
 ): Planned {
   const subject = `step ${number} of the script`;
   const kind = kindOf(subject, step.fault, context);
+  if (isRole(step.target) && kind.process !== undefined) {
+    throw mistake(
+      subject,
+      `has the target ${step.target}, but the process ${kind.process} has no roles`,
+      "Write the number of one of its copies, 'any' or 'all'.",
+    );
+  }
   if (isRole(step.target) && !context.hasRoles) {
     throw mistake(
       subject,
@@ -165,13 +176,13 @@ function planStep(
     );
   }
   const isOuter = !number.includes('.');
-  const { atMs, when, withOperation, afterMs = isOuter ? PAUSE_MS : 0 } = step;
+  const { atMs, afterMs = isOuter ? PAUSE_MS : 0 } = step;
   const at = isTimed(step) ? (atMs ?? 0) : fromMs + afterMs;
   const inner = step.during === undefined ? undefined : planSteps(step.during, number, at, context);
   const forMs = step.forMs ?? (inner === undefined ? LENGTH_MS : inner.endMs - at);
   for (const other of inner?.faults ?? []) {
     const isChild = !other.id.includes('.', number.length + 2);
-    if ((other.at ?? 0) < at + forMs)
+    if (other.start.atMs < at + forMs)
       checkOverlap(subject, kind, context.kinds.get(other.kind) as FaultKind);
     else if (isChild)
       throw mistake(
@@ -183,28 +194,48 @@ function planStep(
   const waits = isTimed(step)
     ? step.awaitsService === true
     : isOuter && number !== '1' && step.awaitsService !== false;
+  const start = startOf(subject, step, at, context);
   const fault: PlanFault = {
     id: `s${number}`,
-    ...(withOperation === undefined || atMs !== undefined ? { at } : {}),
-    ...(withOperation === undefined ? {} : { during: withOperation }),
-    ...(when === undefined ? {} : { when: checkedTrigger(subject, when, context) }),
-    ...(isTimed(step) && inner === undefined ? {} : { isScripted: true }),
-    stopsClock: true,
-    ...(waits ? { servingWithinMs: context.servingWithinMs } : {}),
     kind: kind.name,
     ...aim(
       subject,
       step,
       kind,
       kind.draw(prngStream(context.seed, `script/${number}`), context),
-      context.nodes,
+      targetCountOf(kind, context),
     ),
-    heal: { after: forMs },
+    start: waits ? { ...start, servingWithinMs: context.servingWithinMs } : start,
+    end: { on: start.on === 'script' ? 'script' : 'time', afterMs: forMs },
+    stopsClock: true,
   };
   return {
     faults: [fault, ...(inner?.faults ?? [])],
     endMs: Math.max(at + forMs, inner?.endMs ?? 0),
   };
+}
+
+/** The target of a process's fault counts its copies. That of a service's fault may be any node. */
+function targetCountOf(
+  { process, service }: FaultKind,
+  { nodes, background = [] }: ScriptContext,
+): number {
+  if (process !== undefined) return background.filter((name) => name === process).length;
+  return service === undefined ? nodes : nodes + background.length;
+}
+
+function startOf(
+  subject: string,
+  step: ScriptStep,
+  atMs: number,
+  context: ScriptContext,
+): FaultStart {
+  const { when, withOperation: operation, during } = step;
+  if (!isTimed(step) || during !== undefined) return { on: 'script', atMs };
+  if (when === undefined)
+    return operation === undefined ? { on: 'time', atMs } : { on: 'operation', atMs, operation };
+  const trigger = checkedTrigger(subject, when, context);
+  return { on: 'event', atMs, when: trigger, ...(operation !== undefined && { operation }) };
 }
 
 function checkMembers(subject: string, step: ScriptStep): void {
@@ -248,7 +279,7 @@ function checkedTrigger(
   subject: string,
   when: NonNullable<ScriptStep['when']>,
   { acts, nodes }: ScriptContext,
-): NonNullable<PlanFault['when']> {
+): Trigger {
   if (acts.length === 0) {
     throw mistake(
       subject,
@@ -305,15 +336,16 @@ function checkOverlap(subject: string, outer: FaultKind, inner: FaultKind): void
 
 /** A node that is down has no process to pause. A rule chooses among the nodes that run, so it fails only if none does. */
 function checkPause(
-  { id, at = 0, target }: PlanFault,
+  { id, start, target }: PlanFault,
   earlier: readonly PlanFault[],
   { kinds, nodes }: ScriptContext,
 ): void {
   const down = new Set<number>();
   for (const other of earlier) {
-    const { needs } = kinds.get(other.kind) as FaultKind;
-    const isOver = other.heal !== 'final' && (other.at ?? 0) + other.heal.after <= at;
-    if (isOver || !needs.some((action) => stopping.includes(action))) continue;
+    const { needs, process } = kinds.get(other.kind) as FaultKind;
+    const isOver = other.start.atMs + lengthOf(other) <= start.atMs;
+    if (isOver || process !== undefined || !needs.some((action) => stopping.includes(action)))
+      continue;
     for (const node of certainVictims(other.target, nodes)) down.add(node);
     const isDown =
       'nodes' in target ? target.nodes.some((node) => down.has(node)) : down.size === nodes;

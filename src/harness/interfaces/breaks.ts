@@ -44,6 +44,8 @@ const IN_CALL_PER_MILLE = 500;
 const READS_PER_MILLE = 50;
 /** A client sends the next request only after a reply, so `truncate` spares most requests. */
 const REQUESTS_PER_MILLE = 200;
+/** If no write comes for so long, the reply to any request can be lost. */
+const WRITE_WITHIN_MS = 3000;
 const MAX_PIECES = 12;
 /** The time between two pieces, so that the receiver reads them one by one. */
 export const PIECE_MS = 2;
@@ -78,8 +80,6 @@ export interface Severance {
 export class Breaks {
   /** One text for each connection that this fault has disturbed. It names the lost message, if that is known. */
   readonly broken: string[] = [];
-  /** While this is true, a link that reads its protocol loses mostly the replies to writes. */
-  prefersWrites = true;
   readonly order: BreakOrder;
   readonly #prng: Prng;
   readonly #older = new WeakSet<object>();
@@ -90,6 +90,9 @@ export class Breaks {
   /** The connections whose replies wait, each with the time of its last request. */
   readonly #waitingMs = new WeakMap<object, number>();
   readonly #messages = new WeakMap<object, number>();
+  #firstReadMs: number | undefined;
+  /** While this is true, a link that reads its protocol loses mostly the replies to writes. */
+  #prefersWrites = true;
 
   constructor(order: BreakOrder, prng: Prng) {
     this.order = order;
@@ -107,8 +110,10 @@ export class Breaks {
   }
 
   /** Returns true if a message that is known as no reply to a write has to pass. */
-  #sparesRead(): boolean {
-    if (this.order.how !== 'lose-reply' || !this.prefersWrites) return false;
+  #sparesRead(nowMs: number): boolean {
+    this.#firstReadMs ??= nowMs;
+    if (this.broken.length === 0) this.#prefersWrites = nowMs < this.#firstReadMs + WRITE_WITHIN_MS;
+    if (this.order.how !== 'lose-reply' || !this.#prefersWrites) return false;
     return this.broken.length === 0 || !this.#prng.chance(READS_PER_MILLE);
   }
 
@@ -117,7 +122,7 @@ export class Breaks {
     const { how, percent, message } = this.order;
     if (how === 'reset' && message !== undefined)
       return this.#doomed.has(connection) || this.#isAimedAt(connection, nowMs);
-    if (write === false && this.#sparesRead()) return false;
+    if (write === false && this.#sparesRead(nowMs)) return false;
     if (!ENDING.includes(how)) return false;
     if (how === 'lose-reply' && !isReply) return false;
     if (how === 'truncate' && !isReply && !this.#prng.chance(REQUESTS_PER_MILLE)) return false;
@@ -200,41 +205,68 @@ export class Breaks {
   }
 }
 
-/** The two groups of a node's connections. A busy one must not use up the turns of the other. */
-export type Side = 'clients' | 'peers';
+/**
+ * A part of a node's connections. A busy part must not use up the turns of another. For the server of a service, it is the id of a node
+ * that calls the service.
+ */
+export type Side = 'clients' | 'peers' | number;
+
+/** A connection from this node that a fault has disturbed. `request` has lost its reply, or is empty. */
+export interface BrokenCall {
+  readonly node: number;
+  readonly request: string;
+}
 
 export interface NodeBreaks extends BreakOrder {
   readonly sides: readonly Side[];
 }
 
+/** Applies the breaks to one side of a node, and returns the function that ends them. */
+export type Attach = (node: number, side: Side, breaks: Breaks) => () => void;
+
 /** The breaks of each node, in a world that has its connections as objects. */
 export class BreaksByNode {
-  readonly #open = new Map<number, readonly Breaks[]>();
+  readonly #open = new Map<number, readonly { readonly side: Side; readonly breaks: Breaks }[]>();
   readonly #prngOf: (label: string) => Prng;
-  readonly #attach: (node: number, side: Side, breaks: Breaks) => () => void;
+  readonly #attach: Attach;
   readonly #ends = new WeakMap<Breaks, () => void>();
   #count = 0;
 
-  /** `attach` applies the breaks to one side of a node, and returns the function that ends them. */
-  constructor(
-    prngOf: (label: string) => Prng,
-    attach: (node: number, side: Side, breaks: Breaks) => () => void,
-  ) {
+  constructor(prngOf: (label: string) => Prng, attach: Attach) {
     this.#prngOf = prngOf;
     this.#attach = attach;
   }
 
   set(node: number, order: NodeBreaks | undefined): void {
-    for (const breaks of this.#open.get(node) ?? []) this.#ends.get(breaks)?.();
+    for (const { breaks } of this.#open.get(node) ?? []) this.#ends.get(breaks)?.();
     const begun = order?.sides.map((side) => {
       const breaks = new Breaks(order, this.#prngOf(`breaks/${node}/${side}/${++this.#count}`));
       this.#ends.set(breaks, this.#attach(node, side, breaks));
-      return breaks;
+      return { side, breaks };
     });
     this.#open.set(node, begun ?? []);
   }
 
   hasBroken(node: number): boolean {
-    return this.#open.get(node)?.some(({ broken }) => broken.length > 0) === true;
+    return this.#open.get(node)?.some(({ breaks }) => breaks.broken.length > 0) === true;
+  }
+
+  /** The result of the probe `connections`. */
+  probe(node: number): {
+    readonly probe: 'connections';
+    readonly state: 'reset' | 'undisturbed';
+    readonly broken: readonly BrokenCall[];
+  } {
+    const state = this.hasBroken(node) ? 'reset' : 'undisturbed';
+    return { probe: 'connections', state, broken: this.#brokenCalls(node) };
+  }
+
+  /** For the server of a service: the first disturbed connection of each caller. */
+  #brokenCalls(server: number): BrokenCall[] {
+    return (this.#open.get(server) ?? []).flatMap(({ side, breaks: { broken, order } }) => {
+      const [lost] = broken;
+      if (lost === undefined || typeof side !== 'number') return [];
+      return { node: side, request: order.how === 'lose-reply' ? lost : '' };
+    });
   }
 }

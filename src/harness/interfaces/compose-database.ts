@@ -1,6 +1,7 @@
 /** A service of a Compose file whose protocol Umpire speaks. The harness knows no such server, so the command line brings these. */
+import type { FaultKind } from './fault-kind.ts';
 import type { QueryResult } from './invariant.ts';
-import type { HostAndPort, Refusals } from './service-program.ts';
+import type { HostAndPort } from './node-address.ts';
 
 /** The container of the database in one run. */
 export interface DatabaseContainer {
@@ -17,6 +18,8 @@ export interface DatabaseAccess {
   loginAt(at: HostAndPort): Promise<HostAndPort>;
   /** Present if the server takes SQL. */
   readonly select?: (at: HostAndPort, sql: string) => Promise<QueryResult>;
+  /** See `Queries`. */
+  readonly greatestKeyQuery?: string;
   /** Writes to its files what the server has only in memory. */
   save?(at: HostAndPort): Promise<unknown>;
   /** `paths` of the container are copied into `folder` below `data`, which `openScript` opens. */
@@ -29,7 +32,8 @@ export interface DatabaseAccess {
 
 export interface ComposeDatabase {
   readonly port: number;
-  readonly refusals: Refusals;
+  /** Its own faults, for a service with this name. */
+  faults(name: string): readonly FaultKind[];
   /** It keeps its data in files, so it survives a kill also without a volume. */
   readonly isDurable: boolean;
   accessTo(container: DatabaseContainer): DatabaseAccess;

@@ -2,7 +2,8 @@
 import type { Prng } from '../../base/prng.ts';
 import type { Task } from '../../base/task.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
-import type { ClusterSpec, FaultTarget, PlanFault } from '../plan/plan.ts';
+import type { ClusterSpec, FaultTarget, PlanFault, PlanPhase } from '../plan/plan.ts';
+import type { FaultEnd } from '../plan/plan-fault.ts';
 import type { Expectation, HeldInjection } from './primitives.ts';
 import type { Abilities, Injection, World } from './world.ts';
 
@@ -20,6 +21,12 @@ export interface FaultKind {
   readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
   /** The name of the service that it acts on, or whose links. */
   readonly service?: string;
+  /** The name of the background process on whose nodes it acts. */
+  readonly process?: string;
+  /** Default: `always` for a system's own fault. `phase-table.ts` lists the built-in ones. */
+  readonly occasion?: Occasion;
+  /** Present if a default run has a series of it, whose time comes on top of the time limit. Kinds with the same series share a phase. */
+  readonly series?: Series;
   readonly tags?: readonly FaultTag[];
   /** The primitives that it injects, and its other conditions. It is left out or refused where one is not met. */
   readonly needs: readonly (Injection['action'] | Condition)[];
@@ -37,8 +44,32 @@ export interface FaultKind {
    * cannot do that in a cluster of this size.
    */
   isolating?(nodes: number): FaultParams | undefined;
+  /** True if it must not overlap with a generated fault of another lane. `end` is given if that fault is active already. */
+  disturbs?(other: FaultKind, end?: FaultEnd): boolean;
+  /** Gets the nodes that the target has chosen, and returns those on which the fault acts. */
+  aim?(chosen: Aim, world: World, params: FaultParams): Task<Aim>;
   /** Returns the injections, and what probes must see while they hold. */
   effect(context: FaultContext): FaultEffect;
+}
+
+/**
+ * The runs in which a fault is generated although nobody has named it.
+ *
+ * - `always`: for every system.
+ * - `test-files`: only for the system of a test file.
+ * - `phases`: the same, but only in the later phases of the default run. A short run has none.
+ * - `on-request`: in none.
+ * - `by-name`: in none, and the name of its service or process does not select it either.
+ */
+export type Occasion = 'always' | 'test-files' | 'phases' | 'on-request' | 'by-name';
+
+/** The same faults, one after the other. */
+export interface Series {
+  readonly turns: number;
+  readonly holdMs: readonly [least: number, most: number];
+  readonly load: PlanPhase['load'];
+  /** Its faults can leave a node stuck, which ends the run. So only the long outage comes after it. */
+  readonly isLasting?: true;
 }
 
 export type Family =
@@ -82,12 +113,10 @@ export type FaultTag =
   | 'own-target'
   /** Its steps may take any time, so the clock of the plan stops while it is injected and while it is healed. */
   | 'slow-steps'
-  /** It waits until the system serves, and overlaps with no other generated fault. */
+  /** It waits until the system serves. */
   | 'alone'
   /** A default run leaves it out while its service has no files, because it would erase what the service keeps in memory. */
-  | 'needs-files'
-  /** For the faults that a system brings: it runs only if it is named. */
-  | 'on-request';
+  | 'needs-files';
 
 export type Condition =
   | { readonly of: 'nodes'; readonly least: number }
@@ -159,13 +188,29 @@ export interface DrawContext {
   readonly sessionTimeoutMs: number;
 }
 
-export interface FaultContext {
+export interface Scene {
   /** The ids of clients for a fault of clients, and otherwise of nodes. */
   readonly victims: readonly number[];
-  /** All nodes, ascending. */
+  /** The victims and the nodes from which a fault may separate them, ascending. */
   readonly nodes: readonly number[];
   /** The nodes that take faults. Default: all. */
-  readonly exposed?: readonly number[];
+  readonly exposed?: readonly number[] | undefined;
+}
+
+/** The groups that a victim led, and all nodes that led one of them at that time. */
+export interface Led {
+  readonly groups: readonly string[];
+  readonly leaders: readonly number[];
+}
+
+export interface Aim extends Scene {
+  /** Present if the fault targets a leader, and has found one. */
+  readonly led?: Led;
+  /** Present if these victims are not what the fault needs. It is injected, but does not count. */
+  readonly whyMissed?: string | undefined;
+}
+
+export interface FaultContext extends Scene {
   readonly params: FaultParams;
   /** The stream `fault/<id>`. */
   readonly prng: Prng;
@@ -198,8 +243,6 @@ export interface FaultSteps {
   evidence: string;
   /** The steps set it if there was nothing to act on, as `evidence` explains. The fault then does not count. */
   isMissed?: boolean;
-  /** `heal` starts a service. If `verify` stays true afterwards, the service is only late, and the verdict is `unknown`. */
-  readonly restartsService?: true;
   /** For each step; default: 30,000. */
   timeoutMs?: number;
 }
@@ -211,6 +254,10 @@ export interface FaultEffect {
   readonly nodes: readonly number[];
   readonly injections: readonly HeldInjection[];
   readonly expectations: readonly Expectation[];
+  /** How long the probes may need to see it. Default: 4,000. */
+  readonly verifyMs?: number;
+  /** Waits after the heal until a service is back. If that takes too long, the service is only late, and the verdict is `unknown`. */
+  readonly recover?: (world: World) => Task;
   /** Asked repeatedly after the verification. The fault counts as held, and can be healed, only when it returns true. */
   isDecided?(history: readonly HistoryEntry[], verifiedNs: number, nowNs: number): boolean;
   /**

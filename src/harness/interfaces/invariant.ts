@@ -3,6 +3,7 @@
 /** The values are in the database's text form. */
 export type Row = readonly string[];
 
+/** The result of a query of an invariant. */
 export interface QueryResult {
   readonly columns: Row;
   readonly rows: readonly Row[];
@@ -13,9 +14,6 @@ export class QueryError extends Error {
   override readonly name = 'QueryError';
 }
 
-/** Sent instead of SQL, because each database has its own catalogue. The result is the greatest integer key below 10^9 of any table, or 0. */
-export const GREATEST_KEY = 'the greatest key';
-
 export interface Invariant {
   readonly name: string;
   /**
@@ -25,7 +23,7 @@ export interface Invariant {
    */
   readonly kind: 'always-empty' | 'eventually-empty' | 'exactly-once';
   readonly sql: string;
-  /** The name of the service. It may be left out if only one service takes SQL. */
+  /** The name of the service. It may be left out if only one service takes queries. */
   readonly database: string | undefined;
   /** True for the operations whose values the query returns, or which may have written its rows. */
   concerns(f: string): boolean;

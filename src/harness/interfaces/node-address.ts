@@ -1,6 +1,11 @@
 /** Where a node listens, and how others dial it. */
 import type { CallModule } from './module-calls.ts';
 
+export interface HostAndPort {
+  readonly host: string;
+  readonly port: number;
+}
+
 /** The address of one node, as seen by the node that is being started. */
 export interface NodeAddress {
   /** Counted from 1. */

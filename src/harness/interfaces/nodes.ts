@@ -19,6 +19,8 @@ export type CrashPolicy = 'reported' | 'allowed';
 
 interface AnyNodes {
   readonly clock: NodeClock;
+  /** The default of `--nodes`, if the system has one. */
+  readonly count?: number | undefined;
   /** Present if a node that exits by itself is restarted. */
   readonly crashes?: CrashPolicy;
   /** The only addresses outside the test to which the nodes and the other programs of a test file can connect. */

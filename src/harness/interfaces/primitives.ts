@@ -2,7 +2,12 @@
  * The primitives from which faults are made: their actions, their probes, and one row for each. A world lists the ones that it
  * supports, with their steps: see base-world.ts.
  */
-import type { NodeBreaks } from './breaks.ts';
+import type { BrokenCall, NodeBreaks } from './breaks.ts';
+
+/** The servers of services are numbered from here, above all nodes of the system. */
+export const FIRST_SERVER = 1001;
+
+export const isServerOfService = (node: number): boolean => node >= FIRST_SERVER;
 
 /** A client by its id in the plan. Without a `node` the compiler cannot take it for a server. */
 interface ClientParty {
@@ -47,6 +52,8 @@ export type Injection =
       readonly isForced?: boolean;
       /** A simulated node takes no further step. Otherwise it may end in the middle of its next one. */
       readonly isAtOnce?: boolean;
+      /** The links to the stopped server of a service accept connections and end them, as a load balancer does. After so long they refuse them. */
+      readonly refusesAfterMs?: number;
       /** The node of a test file ends just after so many changes of its files, or after `CHANGES_WITHIN_MS`. */
       readonly afterChanges?: number;
     }
@@ -161,7 +168,11 @@ export type ProbeResult =
   | { readonly probe: 'link'; readonly state: 'open' | 'blocked' | 'unknown' }
   | { readonly probe: 'clients'; readonly state: 'open' | 'blocked' | 'unknown' }
   | { readonly probe: 'held'; readonly state: HeldItem | 'nothing' | 'unknown' }
-  | { readonly probe: 'connections'; readonly state: 'reset' | 'undisturbed' | 'unknown' }
+  | {
+      readonly probe: 'connections';
+      readonly state: 'reset' | 'undisturbed' | 'unknown';
+      readonly broken?: readonly BrokenCall[];
+    }
   | { readonly probe: 'loss'; readonly percent: number }
   /** Infinite if the packet was lost. */
   | { readonly probe: 'delay' | 'disk'; readonly delayMs: number }
@@ -462,7 +473,15 @@ export function placeOf(item: Place): Place {
   return 'client' in item ? { client: item.client } : { node: item.node };
 }
 
-export function nameOf(place: Place, word = 'server'): string {
-  if ('from' in place) return `link ${place.from}→${place.to}`;
-  return 'client' in place ? `client ${place.client}` : `${word} ${place.node}`;
+/** Returns the name of a node in messages, such as `node 1` or `db`. */
+export type NodeNames = (node: number) => string;
+
+export function nameOf(place: Place, names: NodeNames = (node) => `server ${node}`): string {
+  if ('from' in place) {
+    const ends = [place.from, place.to].map((node) =>
+      isServerOfService(node) ? names(node) : node,
+    );
+    return `link ${ends.join('→')}`;
+  }
+  return 'client' in place ? `client ${place.client}` : names(place.node);
 }

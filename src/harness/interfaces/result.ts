@@ -17,6 +17,8 @@ export interface FaultRecord {
   readonly kind: string;
   /** Resolved victims. */
   readonly nodes: readonly number[];
+  /** Present if the victims serve no requests. The fault may then affect the calls of any node. */
+  readonly isInBackground?: true;
   /** Nanoseconds of each step; absent steps did not happen. */
   readonly requested: number;
   readonly applied?: number;

@@ -1,5 +1,5 @@
 /** Keeps the programs of a test file away from the user's files and from the addresses that the test does not name. */
-import type { HostAndPort } from './service-program.ts';
+import type { HostAndPort } from './node-address.ts';
 
 export interface ProgramStart {
   readonly command: readonly string[];

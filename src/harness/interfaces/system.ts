@@ -5,6 +5,7 @@ import type { FaultKind } from './fault-kind.ts';
 import type { CoreNodes, NodeKind, Nodes } from './nodes.ts';
 import type { Observer } from './observer.ts';
 import type { Planner } from './planner.ts';
+import type { BackgroundProcess } from './processes.ts';
 import type { Roles, TextQuestions } from './roles.ts';
 import type { SystemTraits } from './traits.ts';
 import type { UsedService } from './used-service.ts';
@@ -23,6 +24,8 @@ export interface System {
   readonly roles?: Roles;
   /** Marks the nodes that take no clients or no faults, such as an arbiter. */
   readonly kindOf?: (node: number, nodes: number) => NodeKind | undefined;
+  /** Its processes that serve no requests. `nodes` describes how these run too. */
+  readonly background?: readonly BackgroundProcess[];
   /** Services that the nodes depend on, by name. `faults` has their faults too. */
   readonly uses?: Readonly<Record<string, UsedService>>;
   /** Kinds of faults beside those of the fault table. */

@@ -1,227 +1,141 @@
-/** The services of one run that its nodes depend on, and how a world starts them. */
+/** The services of one run, each with its group of servers. */
 
-import type { Core } from '../../base/core.ts';
-import type { CommandAnswer, ServerEffect, ServerEvent } from '../../base/server-core.ts';
-import { messageOf } from '../../base/thrown.ts';
+import { required } from '../../base/assert.ts';
+import { sleep, type Task, type Timers } from '../../base/task.ts';
+import { isBug } from '../../base/thrown.ts';
 import { MessageRecorder } from '../messages/message-trace.ts';
-import type { Narration } from '../messages/narrator.ts';
 import { BoundedLog } from '../output/bounded-log.ts';
-import type { ClusterSpec } from '../plan/plan.ts';
 import { allEnded } from '../support/all-ended.ts';
 import { fullMessageOf } from '../support/harness-error.ts';
-import type { QueryResult } from './invariant.ts';
+import type { Group, OpenGroup } from './group.ts';
 import type { NodeAddress } from './node-address.ts';
-import type { NodeProgram } from './node-program.ts';
-import type { Sandbox } from './sandbox.ts';
-import type { MovableAddress, ServiceProgram, SteppedProgram } from './service-program.ts';
-
-/**
- * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Three states are no ends: an
- * `obstacle` may explain why nodes are stuck, a `hint` may explain a violation, and a `premise` is something on which a pass rests.
- */
-export interface ServiceEnd {
-  readonly state: 'failed' | 'restarting' | 'restarted' | 'obstacle' | 'hint' | 'premise';
-  readonly text: string;
-  /** A hint explains no finding from before this time. */
-  readonly sinceNs?: number;
-}
-
-export type QueryAnswer = { readonly value: QueryResult } | { readonly error: unknown };
-
-export interface RunningService<Access = unknown> {
-  /** Plain data for the program of one node. */
-  accessOf(node: number): Access;
-  /** Why the service has failed by itself. The run then proves nothing. */
-  failure(): string | undefined;
-  restarts?(): ServiceEnd | undefined;
-  notes?(): readonly ServiceEnd[];
-  /** Present if it is one program that the harness has started, as opposed to an ensemble or a part of a Compose project. */
-  readonly program?: ServiceProgram;
-  /** Present if it takes SQL. The query runs on a direct connection, which no fault of a link affects. */
-  query?(sql: string, done: (answer: QueryAnswer) => void): void;
-  /** A real node loses its power, so it will not close its connections. */
-  abandon?(node: number): void;
-  /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
-  leave?(): Promise<void>;
-  stop?(): Promise<void>;
-}
-
-/** A simulated machine with a disk, which runs one core at a time. */
-export interface ServiceMachine {
-  readonly host: string;
-  /** Does nothing while a core runs. */
-  start(core: Core<ServerEvent, ServerEffect>): void;
-  kill(): void;
-  ask(command: string, argument: string, done: (answer: CommandAnswer) => void): void;
-}
-
-/** The part of a simulation in which services run. */
-export interface ServiceSite {
-  /** `onExit` is called if a core ends by itself. */
-  addMachine(name: string, onExit: (reason: string) => void, narration?: Narration): ServiceMachine;
-  /** Present where the nodes are Node programs. */
-  addProgram?(name: string, port: number, programAt: (host: string) => NodeProgram): ServiceProgram;
-  /** Present in the same sites. It throws if this host cannot run the server. */
-  addServer?(name: string, program: SteppedProgram): ServiceProgram;
-  /** Present in the same sites. The address first leads to the first of these results of `addServer`. */
-  addAddress?(servers: readonly ServiceProgram[]): MovableAddress;
-  /** Present in the same sites. The link of a node covers all these results of `addServer`, and has the address of the first. */
-  linksTo?(servers: readonly ServiceProgram[]): Pick<ServiceProgram, 'linkOf' | 'users'>;
-  schedule(delayMs: number, action: () => void): void;
-  /** The answer is empty if the connection was refused or closed, and undefined if it stayed silent. */
-  askText(
-    at: { readonly host: string; readonly port: number },
-    text: string,
-    timeoutMs: number,
-    done: (answer: string | undefined) => void,
-  ): void;
-}
-
-/** Runs a callback in the event loop of a simulated script, where its promises go on. */
-export type Resume = (callback: () => void) => void;
-
-export interface SimulatedService<Access = unknown, Controls = unknown>
-  extends RunningService<Access> {
-  isServing(done: (isServing: boolean) => void): void;
-  /** Its functions for a script of `simulate`. */
-  controls(resume: Resume): Controls;
-}
-
-/** The run for which a real service starts. */
-export interface ServiceRun {
-  /** Its key in `uses`. */
-  readonly name: string;
-  readonly seed: string;
-  readonly cluster: ClusterSpec;
-  /** The report shows these messages, and the printed lines. */
-  readonly recorder: MessageRecorder;
-  print(line: string, name?: string): void;
-  /** When the service stops, it leaves its data below this folder. */
-  readonly keptIn?: string | undefined;
-  readonly sandbox?: Sandbox | undefined;
-  /** Adds a sentence about blocked or possible connections to the verdict. */
-  readonly noteNetwork?: (text: string) => void;
-  nowUs(): number;
-  isOver(): boolean;
-}
+import { FIRST_SERVER } from './primitives.ts';
+import type {
+  NodeControls,
+  NodeWrite,
+  Queries,
+  RunningService,
+  ServiceEnd,
+  ServiceSite,
+} from './running-service.ts';
+import { WorldError } from './world-error.ts';
 
 export interface ServiceStarter<Access = unknown, Controls = unknown> {
-  /** Resolves when the service serves. `host`: an address of the harness that all nodes reach. */
-  start(host: string, nodes: number, run?: ServiceRun): Promise<RunningService<Access>>;
-  /** Starts it as pure cores. `name` is for its machines. */
-  simulate(site: ServiceSite, name: string): SimulatedService<Access, Controls>;
+  /** Returns when the service serves. */
+  start(site: ServiceSite): Task<RunningService<Access, Controls>>;
 }
 
-type Starters = Readonly<Record<string, ServiceStarter>> | undefined;
+/** It returns true if the node is about to be killed: see `WriteWatch`. */
+type NodeWriteWatch = (write: NodeWrite) => boolean;
 
-const POLL_MS = 100;
-const MAX_POLLS = 600;
+const POLL_MS = 50;
 
 export class UsedServices {
-  readonly #running = new Map<string, RunningService>();
-
   /** The messages between real nodes and their services. */
   readonly recorder = new MessageRecorder();
+  readonly #groups = new Map<string, Group>();
+  readonly #running = new Map<string, RunningService>();
+  /** In the order of their ids. */
+  readonly #servers: { readonly service: string; readonly name: string }[] = [];
+  readonly #failures = new Map<string, string>();
   readonly #logs = new Map<string, BoundedLog>();
-  #print: ServiceRun['print'] | undefined;
-  #keptIn: string | undefined;
-  #lastEnds: readonly ServiceEnd[] | undefined;
+  readonly #watches: NodeWriteWatch[] = [];
+  readonly #listeners: ((write: NodeWrite) => void)[] = [];
   readonly #notes = new Set<string>();
+  #lastEnds: readonly ServiceEnd[] | undefined;
 
-  async start(
-    uses: Starters,
-    host: string,
-    nodes: number,
-    run?: Omit<ServiceRun, 'name' | 'recorder'>,
-  ): Promise<void> {
-    const { recorder } = this;
-    this.#print = run?.print;
-    this.#keptIn = run?.keptIn;
-    for (let node = 1; node <= nodes; node++) recorder.nodeNames.push(`node ${node}`);
-    for (const [name, service] of Object.entries(uses ?? {})) {
+  /** Starts the services one after the other. Throws a WorldError if one does not start. */
+  *start(
+    uses: Readonly<Record<string, ServiceStarter>>,
+    world: NodeControls,
+    nodes: readonly number[],
+    makeGroup: (name: string) => OpenGroup,
+  ): Task {
+    for (const [name, service] of Object.entries(uses)) {
+      const group = makeGroup(name);
+      this.#groups.set(name, group);
       try {
-        const print = this.#printerOf(name);
-        this.#running.set(
-          name,
-          await service.start(host, nodes, run && { ...run, name, recorder, print }),
-        );
+        this.#running.set(name, yield* service.start(this.#siteOf(name, group, world, nodes)));
       } catch (cause) {
-        throw new Error(`the service ${name} did not start: ${messageOf(cause)}`, { cause });
+        const why = isBug(cause) ? cause.stack : fullMessageOf(cause);
+        throw new WorldError(`the service ${name} did not start: ${why}`, { cause });
       }
     }
   }
 
-  /** Adds a service that something else has started. */
-  adopt<Service extends RunningService>(
+  #siteOf(
     name: string,
-    make: (print: ServiceRun['print'], keptIn: string | undefined) => Service,
-  ): Service {
-    const service = make(this.#printerOf(name), this.#keptIn);
-    this.#running.set(name, service);
-    return service;
-  }
-
-  #printerOf(name: string): ServiceRun['print'] {
-    return (line) => {
-      this.#print?.(line, name);
-      this.log(name, line);
+    group: OpenGroup,
+    world: NodeControls,
+    nodes: readonly number[],
+  ): ServiceSite {
+    return {
+      name,
+      nodes,
+      world,
+      group,
+      awaitServer: (server) => this.awaitServer(server, world),
+      fail: (why) => this.fail(name, why),
+      requireAlive: () => this.#requireAlive(name),
+      onWrite: (listener) => {
+        this.#listeners.push((write) => write.service === name && listener(write));
+      },
     };
   }
 
-  log(name: string, line: string): void {
-    const log = this.#logs.get(name) ?? new BoundedLog();
-    this.#logs.set(name, log);
-    log.add(line);
+  /** Adds a service that something else has started. */
+  adopt(name: string, service: RunningService, group: Group): void {
+    this.#groups.set(name, group);
+    this.#running.set(name, service);
   }
 
-  /** The output of each service. */
-  get logs(): ReadonlyMap<string, string> {
-    return new Map(Array.from(this.#logs, ([name, log]) => [name, log.text()]));
+  /** Returns the id of a new server. */
+  addServer(service: string, name: string): number {
+    return FIRST_SERVER + this.#servers.push({ service, name }) - 1;
+  }
+
+  /** Undefined for a node of the system. */
+  nameOf(node: number): string | undefined {
+    return this.#servers[node - FIRST_SERVER]?.name;
+  }
+
+  /** The group at which an injection or a probe acts, or undefined if that is among the system's nodes and clients. */
+  groupAt(place: object): Group | undefined {
+    const { node = 0, from = 0, to = 0 } = place as Readonly<Record<string, number | undefined>>;
+    const server = this.#servers[Math.max(node, from, to) - FIRST_SERVER];
+    return server && this.#groups.get(server.service);
+  }
+
+  /** Returns when a server serves. Throws if its service fails first. */
+  *awaitServer(server: number, timers: Timers): Task {
+    const { service } = required(this.#servers[server - FIRST_SERVER], `the server ${server}`);
+    while (!(yield* this.groupOf(service).serves(server))) {
+      this.#requireAlive(service);
+      yield* sleep(timers, POLL_MS);
+    }
+  }
+
+  #requireAlive(name: string): void {
+    const failure = this.#failures.get(name);
+    if (failure !== undefined) throw new Error(failure);
+  }
+
+  get(name: string): RunningService {
+    return required(this.#running.get(name), `the service ${name}`);
+  }
+
+  groupOf(name: string): Group {
+    return required(this.#groups.get(name), `the group of the service ${name}`);
   }
 
   get isEmpty(): boolean {
     return this.#running.size === 0;
   }
 
-  /** Starts all services at once, and calls back when they serve. Without services it calls back before it returns. */
-  simulate(uses: Starters, site: ServiceSite, done: (error?: string) => void): void {
-    const waiting: (readonly [string, SimulatedService])[] = [];
-    for (const [name, service] of Object.entries(uses ?? {})) {
-      try {
-        const running = service.simulate(site, name);
-        this.#running.set(name, running);
-        waiting.push([name, running]);
-      } catch (error) {
-        site.schedule(0, () => done(`the service ${name} did not start: ${fullMessageOf(error)}`));
-        return;
-      }
-    }
-    const look = (index: number, polls: number): void => {
-      const [name, service] = waiting[index] ?? [];
-      if (service === undefined) done();
-      else if (polls > MAX_POLLS || service.failure() !== undefined)
-        done(this.failure() ?? `the service ${name} does not serve`);
-      else {
-        service.isServing((isServing) =>
-          site.schedule(POLL_MS, () => look(isServing ? index + 1 : index, polls + 1)),
-        );
-      }
-    };
-    look(0, 0);
-  }
-
-  get(name: string): RunningService | undefined {
-    return this.#running.get(name);
-  }
-
-  programs(): ServiceProgram[] {
-    return [...this.#running.values()].flatMap(({ program }) => program ?? []);
-  }
-
-  /** The services that take SQL, by their names. */
-  queries(): Map<string, NonNullable<RunningService['query']>> {
+  /** The services that invariants can query, by their names. */
+  queries(): Map<string, Queries> {
     return new Map(
-      [...this.#running].flatMap(([name, { query }]) => (query ? [[name, query]] : [])),
+      [...this.#running].flatMap(([name, { queries }]) => (queries ? [[name, queries]] : [])),
     );
   }
 
@@ -232,13 +146,47 @@ export class UsedServices {
     return { ...address, uses: Object.fromEntries(entries) };
   }
 
+  /** The watch sees each write to a service whose protocol is known, just before its reply reaches the node. */
+  watchWrites(watch: NodeWriteWatch): void {
+    this.#watches.push(watch);
+  }
+
+  /** The links of a group call it. It returns true if the reply has to be lost. */
+  takesWrite(write: NodeWrite): boolean {
+    if (this.#watches.map((watch) => watch(write)).includes(true)) return true;
+    for (const listener of this.#listeners) listener(write);
+    return false;
+  }
+
   abandon(node: number): void {
-    for (const service of this.#running.values()) service.abandon?.(node);
+    for (const group of this.#groups.values()) group.abandon?.(node);
+  }
+
+  log(name: string, line: string): void {
+    this.#logs.getOrInsertComputed(name, () => new BoundedLog()).add(line);
+  }
+
+  /** The output of each service. */
+  get logs(): ReadonlyMap<string, string> {
+    return new Map(Array.from(this.#logs, ([name, log]) => [name, log.text()]));
   }
 
   /** Adds a sentence to any verdict, about services that are not part of the test. */
   note(text: string): void {
     this.#notes.add(text);
+  }
+
+  /** Records why a service has failed by itself. The run then proves nothing. */
+  fail(name: string, why: string): void {
+    if (!this.#failures.has(name)) this.#failures.set(name, why);
+  }
+
+  /** A server has exited without a fault. `output` has its last lines. */
+  serverExited(server: number, how: string, output: readonly string[]): void {
+    const { service, name } = required(this.#servers[server - FIRST_SERVER], 'the server');
+    const isAlone = this.#servers.filter((one) => one.service === service).length === 1;
+    const who = isAlone ? 'it' : `its server ${name}`;
+    this.fail(service, [`${who} ended with ${how}`, ...output].join('\n    '));
   }
 
   /** The services that have ended by themselves, and the notes of the others. */
@@ -249,10 +197,10 @@ export class UsedServices {
 
   #ownEnds(): readonly ServiceEnd[] {
     return [...this.#running].flatMap(([name, service]): ServiceEnd[] => {
-      const failure = service.failure();
+      const failure = this.#failures.get(name);
       if (failure !== undefined)
         return [{ state: 'failed', text: `the service ${name} failed: ${failure}` }];
-      const ends = [service.restarts?.() ?? [], service.notes?.() ?? []].flat();
+      const ends = service.notes?.() ?? [];
       return ends.map((end) => ({ ...end, text: `the service ${name} ${end.text}` }));
     });
   }
@@ -268,6 +216,7 @@ export class UsedServices {
   }
 
   async stop(): Promise<void> {
-    await allEnded(Array.from(this.#running.values(), async (service) => await service.stop?.()));
+    const all = new Set([...this.#running.values(), ...this.#groups.values()]);
+    await allEnded(Array.from(all, async (one) => await one.stop?.()));
   }
 }

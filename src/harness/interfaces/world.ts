@@ -128,6 +128,8 @@ export const CLIENTS = 0;
 /** A server process that ended without having been killed by the nemesis. */
 export interface ServerExit {
   readonly node: number;
+  /** The name of its process, if it is a background node. */
+  readonly process?: string;
   /** Nanoseconds on the world's clock. */
   readonly time: number;
   /** As the process ended; 70 for a broken invariant. */

@@ -74,6 +74,9 @@ function circumstanceOf({ restart, loopLength }: ServerExit, word: NodeWord): st
   return restart === 'alone' ? `, while all ${word}s started at once` : '';
 }
 
+const nameOf = ({ node, process }: ServerExit, word: NodeWord): string =>
+  `${word} ${node}${process === undefined ? '' : ` (${process})`}`;
+
 /** The error of an exit in one line, and the frames of its stack. */
 function errorOf(exit: ServerExit): { readonly why: string; readonly stack: readonly string[] } {
   const [error, ...stack] = reasonOf(exit).split(/\n(?=\s+at )/) as [string, ...string[]];
@@ -91,7 +94,7 @@ function describeOthers(exits: readonly ServerExit[]): string {
 }
 
 function anomalyOf(exit: ServerExit, word: NodeWord, advice: string): Anomaly {
-  const who = exit.node === CLIENTS ? 'the client process' : `${word} ${exit.node}`;
+  const who = exit.node === CLIENTS ? 'the client process' : nameOf(exit, word);
   const how = exit.isCrash ? 'crashed' : `exited by itself with code ${exit.code}`;
   const { why, stack } = errorOf(exit);
   const when = `at ${(exit.time / 1e9).toFixed(3)} s`;
@@ -181,10 +184,10 @@ export function crashAdvice({ nodes }: System, { exits }: Recording): string[] {
 
 /** The notes about exits that are no violation. */
 export function excusedExits(recording: Recording): string[] {
-  const notes = recording.exits.flatMap(({ node, excuse }) =>
-    excuse === undefined
+  const notes = recording.exits.flatMap((exit) =>
+    exit.excuse === undefined
       ? []
-      : `node ${node} exited at startup during ${excuse}, and was started again`,
+      : `${nameOf(exit, 'node')} exited at startup during ${exit.excuse}, and was started again`,
   );
   return [...new Set(notes), allowedCrashes(recording) ?? []].flat();
 }

@@ -10,7 +10,7 @@ import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
 import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
 import { faultKindsOf, injects, mustWrite } from '../nemesis/faults.ts';
-import type { PlanFault } from '../plan/plan.ts';
+import { lengthOf, type PlanFault } from '../plan/plan-fault.ts';
 
 export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
   isMissed === true || whyUnmet !== undefined;
@@ -57,7 +57,7 @@ function withoutLongFaults({ plan, faults = [] }: Evidence, { system }: Runnable
   const ran = plan.faults.filter(({ id }) => counted.has(id));
   const servicesIn = (some: readonly PlanFault[]): Set<string> =>
     new Set(some.flatMap(({ kind }) => kinds.get(kind)?.service ?? []));
-  const long = ran.filter(({ heal }) => heal !== 'final' && heal.after >= LONG_MS);
+  const long = ran.filter((fault) => lengthOf(fault) >= LONG_MS);
   const gaps = LONG_FAULTS.flatMap(([manner, title]) => {
     const reached = servicesIn(long.filter(({ kind }) => hasTag(kinds.get(kind), manner)));
     const others = [...servicesIn(ran)].filter((service) => !reached.has(service)).sort();

@@ -16,6 +16,7 @@ import type { Workload } from '../interfaces/workload.ts';
 import { derivedGoals, goalsOfKind, requiredKinds } from '../interfaces/workload-goals.ts';
 import { faultKindsOf, mustWrite } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
+import { operationOf } from '../plan/plan-fault.ts';
 import type { Recording } from '../recording/recording.ts';
 import { answersGoal } from './answers.ts';
 import { assertionGoals } from './assertions.ts';
@@ -75,7 +76,7 @@ function faultGoals(workload: Runnable, { faults }: Recording, evidence: Evidenc
   const usedServices = new Set(counted.map((name) => kinds.get(name)?.service));
   const leftOut = factsOf(evidence).notes('left-out');
   const planned = plan.faults.filter(
-    ({ id, insteadOf }) => insteadOf === undefined || faults.some((one) => one.id === id),
+    ({ id, start }) => start.insteadOf === undefined || faults.some((one) => one.id === id),
   );
   return [...new Set(planned.map(({ kind }) => kind))].map((name) => {
     const goal = `${FAULT_GOAL}${name} verified and met operations`;
@@ -136,9 +137,11 @@ function mustCount(miss: Miss, workload: Runnable, plan: Plan): boolean {
 }
 
 function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
-  const bound = plan.faults.filter(({ during }) => during !== undefined);
+  const bound = plan.faults.filter((fault) => operationOf(fault) !== undefined);
   if (bound.length === 0) return [];
-  const missed = bound.flatMap(({ id, kind, during }) => {
+  const missed = bound.flatMap((fault) => {
+    const { id, kind } = fault;
+    const during = operationOf(fault);
     if (!plan.clients.some(({ ops }) => ops.some((op) => op.id === during)))
       return `${id} (${kind}) waits for "${during}", which is not an operation of the plan`;
     const record = faults.find((one) => one.id === id);
@@ -191,7 +194,7 @@ function leaderChanged(evidence: Evidence): readonly Goal[] {
     ...faults.map(({ applied = 0, healed = applied }) => healed - applied),
   );
   const seconds = Math.ceil(longestNs / 1e9);
-  const help = plan.faults.some(({ failover }) => failover !== undefined)
+  const help = plan.faults.some(({ end }) => end.on === 'failover')
     ? `use --failover-time ${2 * seconds}s or more`
     : 'raise --fault-length, or leave it and --nemesis-interval out';
   const detail =

@@ -24,8 +24,8 @@ import { observerOf, systemCauses, systemCheckers } from '../interfaces/observer
 import type { FaultRecord, Goal, Verdict } from '../interfaces/result.ts';
 import { hasCounted } from '../interfaces/result.ts';
 import { asWorkload, type Runnable } from '../interfaces/runnable.ts';
+import type { ServiceEnd } from '../interfaces/running-service.ts';
 import { mayBeMisdescribed } from '../interfaces/system.ts';
-import type { ServiceEnd } from '../interfaces/used-services.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { SERVICE_START_MS } from '../nemesis/own-steps.ts';
 import type { Plan } from '../plan/plan.ts';

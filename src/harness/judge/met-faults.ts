@@ -16,11 +16,12 @@ export function placeOf({ invoke, completion }: Operation): Place {
   return { nodes: node === undefined ? [] : [node], client: invoke.client };
 }
 
-/** A fault of a link reaches both of its ends. One that names no node, such as the stop of a service, reaches all. */
-function reaches({ nodes, injections, isMissed }: Fault, place: Place): boolean {
+/** A fault of a link reaches both of its ends. One that names no node, such as the stop of a service, reaches all, as does one of a worker. */
+function reaches({ nodes, injections, isMissed, isInBackground }: Fault, place: Place): boolean {
   const isOfLinks = injections.every((one) => 'from' in one || one.action === 'break');
   // A power loss that could lose nothing has still stopped its victim.
   if (isMissed === true && isOfLinks && nodes.length > 0) return false;
+  if (isInBackground === true) return true;
   const clients = injections.flatMap((one) => ('client' in one ? one.client : []));
   if (clients.length > 0) return place.client === undefined || clients.includes(place.client);
   const ends = [

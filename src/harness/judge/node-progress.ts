@@ -135,7 +135,7 @@ function unjudgedFailover({ workload, evidence }: Run): string[] {
   const { failoverProgressMs } = plan.knobs;
   if (failoverProgressMs === undefined) return [];
   for (const { id, kind, nodes, applied = 0, healed = 0 } of faults) {
-    const isScripted = plan.faults.some((one) => one.id === id && one.isScripted);
+    const isScripted = plan.faults.some((one) => one.id === id && one.start.on === 'script');
     if (!isScripted || nodes.length !== 1 || !leavesAlive(faultKindsOf(workload.system).get(kind)))
       continue;
     const answers = new NodeAnswers(workload, plan).follow(

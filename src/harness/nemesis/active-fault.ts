@@ -4,27 +4,30 @@
  */
 
 import { required } from '../../base/assert.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import { forever, race, Signal, sleep, type Task } from '../../base/task.ts';
-import { messageOf } from '../../base/thrown.ts';
+import { failureMessageOf, isBug, messageOf } from '../../base/thrown.ts';
 import type {
+  Aim,
   FaultEffect,
   FaultKind,
   FaultSteps,
   HeldInjection,
 } from '../interfaces/fault-kind.ts';
-import { hasCondition, minNodesOf } from '../interfaces/fault-kind.ts';
 import { disksOf } from '../interfaces/machines.ts';
-import { type Expectation, nameOf, rowOf } from '../interfaces/primitives.ts';
+import { type Expectation, type ProbeResult, rowOf } from '../interfaces/primitives.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
-import type { PlanFault } from '../plan/plan.ts';
+import { branchOf, type PlanFault } from '../plan/plan-fault.ts';
+import type { Ends } from './ends.ts';
 import { whyNoSteps } from './faults.ts';
-import { awaitEnd, awaitFailover, holdAsPlanned, whyUnmet } from './holds.ts';
 import { Injector } from './injector.ts';
-import type { BegunFault, NemesisContext } from './nemesis-context.ts';
-import { runStep, verifyStep } from './own-steps.ts';
-import { whyLinksAreSilent } from './traffic.ts';
-import { describe, verify } from './verify.ts';
-import type { Chosen } from './victims.ts';
+import type { NemesisContext } from './nemesis-context.ts';
+import type { OldConnections } from './old-connections.ts';
+import { runStep, SERVICE_START_MS, verifyStep, withinLimit } from './own-steps.ts';
+import type { Cue } from './starts.ts';
+import { whyDisksAreUnmet, whyLinksAreSilent } from './traffic.ts';
+import { describeHeld, verify } from './verify.ts';
+import type { Victims } from './victims.ts';
 
 const VERIFY_MS = 4000;
 /** A node that was killed reads its disk back before it responds. */
@@ -33,11 +36,21 @@ const DECIDE_POLL_MS = 200;
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-export class ActiveFault implements BegunFault {
+/** The parts of the nemesis that take the decisions of a fault, in the order of its life. */
+export interface Decisions {
+  readonly victims: Victims;
+  /** True while an expectation cannot hold because of another fault. */
+  isPostponed(expectation: Expectation): boolean;
+  readonly ends: Ends;
+  readonly oldConnections: OldConnections;
+}
+
+export class ActiveFault {
   readonly planned: PlanFault;
   readonly kind: FaultKind;
   readonly record: Mutable<FaultRecord>;
-  state: BegunFault['state'] = 'injecting';
+  state: 'injecting' | 'held' | 'healing' | 'done' = 'injecting';
+  /** All that it injects at its start. */
   injections: readonly HeldInjection[] = [];
   /** Fires when the fault is held, or has failed. */
   readonly begun = new Signal();
@@ -45,14 +58,23 @@ export class ActiveFault implements BegunFault {
   readonly healRequest = new Signal();
   readonly ended = new Signal();
   readonly #context: NemesisContext;
+  readonly #decisions: Decisions;
   readonly #injector: Injector;
   #steps: FaultSteps | undefined;
   /** These let the plan's clock run again. */
-  readonly #endFailoverWait: (() => void) | undefined;
+  readonly #endOwnWait: () => void;
   #endStepWait: (() => void) | undefined;
+  /** It is thrown when the fault has been healed as far as possible. */
+  #bug: Error | undefined;
 
-  /** `reporter` is the node whose event has triggered the fault. */
-  constructor(context: NemesisContext, planned: PlanFault, kind: FaultKind, reporter?: number) {
+  constructor(
+    context: NemesisContext,
+    decisions: Decisions,
+    planned: PlanFault,
+    kind: FaultKind,
+    { node, write }: Cue,
+  ) {
+    const branch = branchOf(planned);
     this.planned = planned;
     this.kind = kind;
     this.record = {
@@ -62,12 +84,14 @@ export class ActiveFault implements BegunFault {
       requested: context.world.nowNs(),
       evidence: '',
       overlappedOperations: 0,
-      ...(reporter !== undefined && { triggeredBy: reporter }),
-      ...(planned.branch !== undefined && { branch: planned.branch }),
+      ...(node !== undefined && { triggeredBy: node }),
+      ...(write !== undefined && { afterWrite: write }),
+      ...(branch !== undefined && { branch }),
     };
     this.#context = context;
+    this.#decisions = decisions;
     this.#injector = new Injector(context, planned);
-    this.#endFailoverWait = planned.failover && context.clock.stop(`a failover under ${kind.name}`);
+    this.#endOwnWait = decisions.ends.prepare(planned);
   }
 
   /** True while the fault has a primitive or a step in effect. */
@@ -79,26 +103,33 @@ export class ActiveFault implements BegunFault {
     this.#enter('injecting');
     this.#note('requested');
     try {
-      const chosen = yield* this.#chooseVictims();
-      const effect = this.#effectOn(chosen.victims);
+      const aim = yield* this.#aim();
+      const effect = this.#effectOf(aim);
       try {
         yield* this.#inject(effect);
-        yield* race(this.#flap(effect), this.#verifyAndHold(effect, chosen));
+        yield* race(this.#flap(effect), this.#verifyAndHold(effect, aim));
       } catch (error) {
-        this.#disprove(messageOf(error));
+        this.#disprove(this.#textOf(error));
       } finally {
         const undone = yield* this.#heal();
-        yield* this.#verifyHeal(undone);
+        yield* this.#verifyHeal(undone, effect);
       }
     } catch (error) {
-      this.#fail(messageOf(error));
+      this.#fail(this.#textOf(error));
     } finally {
       this.#enter('done');
     }
+    if (this.#bug !== undefined) throw this.#bug;
+  }
+
+  /** Returns the message of an error, and keeps the error if it is a bug of the harness. */
+  #textOf(error: unknown): string {
+    if (isBug(error)) this.#bug ??= error;
+    return messageOf(error);
   }
 
   /** The clock of the plan stands still during the steps of some faults, because they may take any time. */
-  #enter(state: BegunFault['state']): void {
+  #enter(state: ActiveFault['state']): void {
     this.state = state;
     this.#endStepWait?.();
     if (this.planned.stopsClock === true && (state === 'injecting' || state === 'healing')) {
@@ -108,7 +139,7 @@ export class ActiveFault implements BegunFault {
     if (state !== 'injecting') this.begun.fire();
     if (state !== 'done') return;
     this.ended.fire();
-    this.#endFailoverWait?.();
+    this.#endOwnWait();
   }
 
   /** Returns the time of the entry. */
@@ -119,29 +150,22 @@ export class ActiveFault implements BegunFault {
       .time;
   }
 
-  *#chooseVictims(): Task<Chosen> {
-    const { world, victims, word } = this.#context;
-    const why = whyNoSteps(this.kind, world);
+  *#aim(): Task<Aim> {
+    const why = whyNoSteps(this.kind, this.#context.world);
     if (why !== undefined) throw new Error(why);
-    const chosen = yield* victims.choose(this.planned, this.kind, this.record.triggeredBy);
-    if (chosen.victims.length > 0 || this.kind.family === 'none') return chosen;
-    const isOfClients = this.kind.family === 'client';
-    throw new Error(isOfClients ? 'the plan has no clients' : `no ${word} was left for the fault`);
+    return yield* this.#decisions.victims.aim(this.planned, this.kind, this.record.triggeredBy);
   }
 
-  #effectOn(victims: readonly number[]): FaultEffect {
-    const { nodes: all, exposed, streams, word } = this.#context;
-    const { id, target, params } = this.planned;
-    const minNodes = minNodesOf(this.kind);
-    const prng = streams.stream(`fault/${id}`);
-    const nodes = hasCondition(this.kind, 'exposed-nodes') && 'pick' in target ? exposed : all;
-    if (nodes.length < Math.min(minNodes, all.length))
-      throw new Error(`it needs ${minNodes} ${word}s that take faults`);
+  #effectOf({ victims, nodes, exposed }: Aim): FaultEffect {
+    const { id, params } = this.planned;
+    const prng = this.#context.streams.stream(`fault/${id}`);
     return this.kind.effect({ victims, nodes, exposed, params, prng });
   }
 
   *#inject({ nodes, injections, steps: makeSteps }: FaultEffect): Task {
+    const serving = this.#context.plan.cluster.nodes;
     this.record.nodes = nodes;
+    if (nodes.some((node) => node > serving)) this.record.isInBackground = true;
     this.injections = injections;
     const steps = makeSteps?.(this.#injector.openSite());
     this.#steps = steps;
@@ -149,10 +173,15 @@ export class ActiveFault implements BegunFault {
       yield* this.#injector.replaceWith(injections);
       if (steps === undefined) return;
       // A script says itself which of its steps wait for the nodes.
-      if (steps.prepare) yield* steps.prepare(this.planned.isScripted === true ? [] : nodes);
+      if (steps.prepare) yield* steps.prepare(this.planned.start.on === 'script' ? [] : nodes);
       yield* runStep(this.#context.world, steps, 'start');
     } finally {
-      this.record.applied = this.#note('applied', { injections, ...(steps && { hasSteps: true }) });
+      // The checkers know only the system's nodes. To those, the fault of a service may do anything.
+      const applied =
+        this.kind.service === undefined
+          ? { injections, ...(steps && { hasSteps: true }) }
+          : { injections: [], hasSteps: true };
+      this.record.applied = this.#note('applied', applied);
     }
   }
 
@@ -166,15 +195,15 @@ export class ActiveFault implements BegunFault {
       try {
         yield* injector.replaceWith(strobe.turn(turn));
       } catch (cause) {
-        throw new Error(`turn ${turn} failed: ${messageOf(cause)}`, { cause });
+        throw new Error(`turn ${turn} failed: ${failureMessageOf(cause)}`, { cause });
       }
       const isHeld = injector.held.length > 0;
       if (isHeld !== wasHeld) this.#note(isHeld ? 'renewed' : 'suspended');
     }
   }
 
-  *#verifyAndHold(effect: FaultEffect, chosen: Chosen): Task {
-    yield* this.#verify(effect, chosen);
+  *#verifyAndHold(effect: FaultEffect, aim: Aim): Task {
+    yield* this.#verify(effect, aim);
     const { world, recorder } = this.#context;
     const { verified } = this.record;
     while (
@@ -183,20 +212,25 @@ export class ActiveFault implements BegunFault {
     )
       yield* sleep(world, DECIDE_POLL_MS);
     this.#enter('held');
-    yield* race(this.healRequest.wait(), this.#hold(chosen));
+    yield* race(this.healRequest.wait(), this.#decisions.ends.awaitEnd(this, aim.led));
   }
 
   /** Records whether the fault is verified, has missed its victims, or neither. It is held in each case, so later faults keep their times. */
-  *#verify({ injections, expectations: all, strobe }: FaultEffect, { lackedRole }: Chosen): Task {
-    const { world, word, supervisor } = this.#context;
+  *#verify(effect: FaultEffect, { whyMissed }: Aim): Task {
+    const { injections, expectations: all, strobe, verifyMs = VERIFY_MS } = effect;
+    const { plan, world, names, supervisor } = this.#context;
     const steps = this.#steps;
     const expectations = all.filter(
       (one) => one.probe !== 'damage' || disksOf(world)?.hadNothingToDamage(one.node) !== true,
     );
     const isSlow = injections.some((one) => rowOf(one).isSlowToVerify);
-    const timeoutMs = (isSlow ? VERIFY_SLOWLY_MS : VERIFY_MS) + 2 * (strobe?.everyMs ?? 0);
-    const isPostponed = (one: Expectation): boolean => this.#awaitsTraffic(one);
-    let failures = yield* verify(world, expectations, timeoutMs, { isPostponed, word });
+    const timeoutMs = (isSlow ? VERIFY_SLOWLY_MS : verifyMs) + 2 * (strobe?.everyMs ?? 0);
+    const results = new Map<Expectation, ProbeResult>();
+    let failures = yield* verify(world, expectations, timeoutMs, {
+      names,
+      isPostponed: this.#decisions.isPostponed,
+      onHold: (one, result) => results.set(one, result),
+    });
     if (steps !== undefined && failures.length === 0)
       failures = yield* verifyStep(world, steps, 'start');
 
@@ -205,48 +239,23 @@ export class ActiveFault implements BegunFault {
         ? injections.some((one) => supervisor.hasEndedSince(one, this.record.requested))
         : injections.length > 0 &&
           injections.every((one) => supervisor.hasEnded(one, this.record.requested));
-    const shown = expectations.map((one) => describe(one, word)).concat(steps?.evidence ?? []);
+    const shown = expectations
+      .map((one) => describeHeld(one, results.get(one), names))
+      .concat(steps?.evidence ?? []);
     const { afterWrite } = this.record;
     if (afterWrite !== undefined) shown.push(`just after its write to ${afterWrite}`);
-    if (hadExited) this.#miss(`its ${word} had exited by itself`);
+    if (hadExited) this.#miss(`its ${nodeWordOf(plan)} had exited by itself`);
     else if (failures.length > 0 && injections.some((one) => rowOf(one).mayMiss))
-      this.#miss(failures.join('; '));
+      this.#miss(whyMissed ?? failures.join('; '));
     else if (failures.length > 0) this.#disprove(failures.join('; '));
     else if (expectations.length === 0 && all.length > 0)
-      this.#miss(whyUnmet(world, injections) ?? '');
+      this.#miss(whyDisksAreUnmet(world, injections) ?? '');
+    else if (whyMissed !== undefined) this.#miss(whyMissed);
     else if (steps?.isMissed === true) this.#miss(shown.join(', '));
-    else if (lackedRole !== undefined)
-      this.#miss(`no ${word} was a ${lackedRole}, so it took another ${word}`);
     else {
       this.record.evidence = shown.join(', ');
       this.record.verified = this.#note('verified', { evidence: this.record.evidence });
     }
-  }
-
-  /** A node that another fault has stopped has no traffic. In a script, that fault ends only after this one is verified. */
-  #awaitsTraffic(expectation: Expectation): boolean {
-    const { progress, clock, faults } = this.#context;
-    if (expectation.probe !== 'connections') return false;
-    if (progress === undefined || clock.waitingFor !== undefined) return false;
-    const stopsNode = (one: HeldInjection): boolean =>
-      rowOf(one).stops === true && nameOf(one) === nameOf(expectation);
-    return faults.some(({ state, injections }) => state !== 'done' && injections.some(stopsNode));
-  }
-
-  /** A script or the end of the workload heals the faults that have no length of their own. */
-  *#hold({ led }: Chosen): Task {
-    const context = this.#context;
-    const { failover, heal, isScripted } = this.planned;
-    if (failover !== undefined) {
-      const waitedMs = yield* awaitFailover(context, this, this.record, led);
-      this.#endFailoverWait?.();
-      if (heal === 'final') return yield* forever();
-      yield* sleep(context.world, Math.max(heal.after / 3, heal.after - waitedMs));
-    } else {
-      if (heal === 'final' || isScripted === true) return yield* forever();
-      yield* holdAsPlanned(context, this, heal.after);
-    }
-    yield* awaitEnd(context, this.planned);
   }
 
   /** Undoes the injections also if the steps cannot be healed. Returns the injections whose end has to be verified. */
@@ -255,36 +264,47 @@ export class ActiveFault implements BegunFault {
     const steps = this.#steps;
     this.#enter('healing');
     this.record.healRequested = world.nowNs();
-    const errors = steps === undefined ? [] : yield* errorsOf(runStep(world, steps, 'heal'));
+    const errors = steps === undefined ? [] : yield* this.#errorsOf(runStep(world, steps, 'heal'));
     const undone = steps === undefined ? this.injections : this.#injector.held;
-    errors.push(...(yield* errorsOf(this.#injector.undoAll())));
+    errors.push(...(yield* this.#errorsOf(this.#injector.undoAll())));
     this.record.healed = this.#note('healed', errors.length > 0 ? { errors } : {});
     if (errors.length > 0) throw new Error(errors.join('; '));
     return undone;
   }
 
-  *#verifyHeal(undone: readonly HeldInjection[]): Task {
-    const { world, word, ledger, supervisor, oldConnections } = this.#context;
+  *#errorsOf(task: Task): Task<string[]> {
+    try {
+      yield* task;
+      return [];
+    } catch (error) {
+      return [this.#textOf(error)];
+    }
+  }
+
+  *#verifyHeal(undone: readonly HeldInjection[], { recover }: FaultEffect): Task {
+    const { world, names, ledger, supervisor } = this.#context;
     const { record } = this;
     const steps = this.#steps;
-    const ofDisks = whyUnmet(world, undone);
+    const ofDisks = whyDisksAreUnmet(world, undone);
     const expectations = undone.flatMap((one) => ledger.afterHeal(one));
     const why = (yield* whyLinksAreSilent(world, undone)) ?? ofDisks;
     if (why !== undefined) record.whyUnmet = why;
 
     const isWaived = (one: Expectation): boolean =>
       one.probe === 'process' && supervisor.hasEnded(one);
-    let failures = yield* verify(world, expectations, VERIFY_SLOWLY_MS, { isWaived, word });
+    let failures = yield* verify(world, expectations, VERIFY_SLOWLY_MS, { isWaived, names });
     // A start that was refused halfway may have left something behind.
     const hasStarted = record.verified !== undefined || steps?.isMissed === true;
     if (steps?.heal !== undefined && hasStarted && failures.length === 0)
       failures = yield* verifyStep(world, steps, 'heal');
-    if (failures.length > 0) {
-      if (steps?.restartsService === true) record.isStillStarting = true;
-      throw new Error(failures.join('; '));
-    }
+    if (failures.length > 0) throw new Error(failures.join('; '));
+    const giveUp = (): never => {
+      record.isStillStarting = true;
+      throw new Error(`${this.kind.service} does not serve`);
+    };
+    if (recover !== undefined) yield* withinLimit(world, SERVICE_START_MS, recover(world), giveUp);
     const lengthNs = required(record.healed, 'healed') - required(record.applied, 'applied');
-    yield* oldConnections.awaitAfterHeal(lengthNs / 1e6);
+    yield* this.#decisions.oldConnections.awaitAfterHeal(lengthNs / 1e6);
     record.healVerified = this.#note('heal verified');
   }
 
@@ -311,14 +331,5 @@ export class ActiveFault implements BegunFault {
       this.record.evidence = reason;
       this.#note('failed', { reason });
     }
-  }
-}
-
-function* errorsOf(task: Task): Task<string[]> {
-  try {
-    yield* task;
-    return [];
-  } catch (error) {
-    return [messageOf(error)];
   }
 }

@@ -1,5 +1,6 @@
 /** The faults that begin with an operation. They are due after an amount of work, however long a slow machine needs for it. */
 import type { Plan, PlanFault } from '../plan/plan.ts';
+import { operationOf } from '../plan/plan-fault.ts';
 import type { PlanClock } from './plan-clock.ts';
 
 export class BoundFaults {
@@ -10,15 +11,15 @@ export class BoundFaults {
   #progressNs = 0;
 
   constructor({ faults, clients }: Plan, clock: PlanClock) {
-    const named = faults.filter(({ during, isScripted }) => during !== undefined && !isScripted);
-    const awaited = new Set(named.map(({ during }) => during));
+    const named = faults.filter((fault) => operationOf(fault) !== undefined);
+    const awaited = new Set(named.map(operationOf));
     const leading = clients.flatMap(({ ops }) =>
       ops.slice(0, ops.findLastIndex(({ id }) => awaited.has(id)) + 1),
     );
     this.#clock = clock;
     this.#leading = new Set(leading.map(({ id }) => id));
     // A shrunk plan may have lost the operation. Its fault then has a time like any other.
-    this.#faults = named.filter(({ during = '' }) => this.#leading.has(during));
+    this.#faults = named.filter((fault) => this.#leading.has(operationOf(fault) as string));
   }
 
   /** On the plan's clock: when an operation on the way to one of these faults last succeeded. */
@@ -31,7 +32,7 @@ export class BoundFaults {
   }
 
   during(operation: string): readonly PlanFault[] {
-    return this.#faults.filter(({ during }) => during === operation);
+    return this.#faults.filter((fault) => operationOf(fault) === operation);
   }
 
   succeeded(operation: string): void {

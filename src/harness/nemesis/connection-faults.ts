@@ -1,7 +1,12 @@
 /** The faults that disturb connections while both ends live. Nodes and services share this table. */
 import type { Prng } from '../../base/prng.ts';
 import type { BreakOrder, Side } from '../interfaces/breaks.ts';
-import type { FaultKind, FaultParams, Manner } from '../interfaces/fault-kind.ts';
+import {
+  type FaultKind,
+  type FaultParams,
+  hasCondition,
+  type Manner,
+} from '../interfaces/fault-kind.ts';
 
 interface Disturbance {
   readonly manner?: Manner;
@@ -83,10 +88,7 @@ export function disturbing(how: BreakOrder['how']): Disturbing {
   };
 }
 
-export function orderOf(
-  how: BreakOrder['how'],
-  { percent = 100, message }: FaultParams,
-): BreakOrder {
+function orderOf(how: BreakOrder['how'], { percent = 100, message }: FaultParams): BreakOrder {
   return {
     how,
     percent: Number(percent),
@@ -110,6 +112,9 @@ function ofNodes(how: BreakOrder['how']): FaultKind {
       target: { pick: prng.pick(['leader', 'any'] as const) },
       params: drawParams(prng),
     }),
+    // The functions of a system's own fault need connections that work. An old leader shows its mistakes only briefly, and only to
+    // requests that reach it.
+    disturbs: (other, end) => hasCondition(other, 'addresses') || end?.on === 'failover',
     effect({ victims, params }) {
       const { with: side = 'all' } = params;
       const sides = (side === 'all' ? ['clients', 'peers'] : [side]) as readonly Side[];

@@ -3,6 +3,7 @@
  * that a probe must give while it is active. Targets, verification and healing are common to all kinds.
  */
 
+import { required } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import {
   actionsOf,
@@ -23,6 +24,7 @@ import { gapIn, type Party, type Primitive, primitivesWith } from '../interfaces
 import type { System } from '../interfaces/system.ts';
 import type { Abilities } from '../interfaces/world.ts';
 import type { FaultTarget, Plan } from '../plan/plan.ts';
+import type { FaultEnd } from '../plan/plan-fault.ts';
 import { connectionFaults } from './connection-faults.ts';
 import { diskFaults } from './disk-faults.ts';
 import { whyNodesAreSilent } from './traffic.ts';
@@ -40,7 +42,7 @@ function cutting(nodes: readonly number[], links: readonly Link[]): FaultEffect 
 }
 
 /** Both directions of every pair between the two sides. */
-function linksBetween(a: readonly number[], b: readonly number[]): Link[] {
+export function linksBetween(a: readonly number[], b: readonly number[]): Link[] {
   return a.flatMap((from) =>
     b.flatMap((to): Link[] => [
       [from, to],
@@ -139,11 +141,15 @@ function strikingProcesses(
   const exact = params.isAtOnce === true && { isAtOnce: true };
   const afterChanges = Number(params.afterChanges ?? 0);
   const inWrite = afterChanges > 0 && params.graceMs === undefined && { afterChanges };
+  const refusal = params.refusesAfterMs !== undefined && {
+    refusesAfterMs: Number(params.refusesAfterMs),
+  };
   return {
     nodes: victims,
     injections: victims.map((node) => ({
       action,
       node,
+      ...refusal,
       ...grace,
       ...forced,
       ...exact,
@@ -599,6 +605,9 @@ export const faultKinds: ReadonlyMap<string, FaultKind> = new Map(
   rows.map((kind) => [kind.name, kind] as const),
 );
 
+export const builtIn = (name: string): FaultKind =>
+  required(faultKinds.get(name), `the fault ${name}`);
+
 export type FaultKinds = ReadonlyMap<string, FaultKind>;
 
 /** The table with the kinds that these systems bring. */
@@ -619,14 +628,13 @@ export function laneOf(kind: FaultKind | undefined): (typeof lanes)[number] {
   return kind?.family === 'partition' || kind?.family === 'latency' ? 'network' : 'process';
 }
 
-/** True if drawn faults of these kinds must not overlap. The functions of a system's own fault need connections that work. */
-export function excludeEachOther(
-  one: FaultKind | undefined,
-  other: FaultKind | undefined,
-): boolean {
-  const disturbs = (a: typeof one, b: typeof one): boolean =>
-    hasTag(a, 'alone') || (a?.family === 'connection' && hasCondition(b, 'addresses'));
-  return laneOf(one) === laneOf(other) || disturbs(one, other) || disturbs(other, one);
+/** True if a generated fault has to wait for an active one. */
+export function mustWaitFor(kind: FaultKind, active: FaultKind, end?: FaultEnd): boolean {
+  return (
+    laneOf(kind) === laneOf(active) ||
+    kind.disturbs?.(active, end) === true ||
+    active.disturbs?.(kind) === true
+  );
 }
 
 /** False in the default run of a system without `disk`. Its nodes get power losses, although they may have no files. */
@@ -659,6 +667,8 @@ export function faultKindsNamed(
 
 /** Damage goes beyond what many systems promise, so it comes only by its own name. */
 function belongsTo(kind: FaultKind, group: string): boolean {
+  if (kind.occasion === 'by-name' && [kind.service, kind.process, kind.family].includes(group))
+    return false;
   return kind.name.startsWith(`${group}-`) || (kind.family === group && !hasTag(kind, 'damage'));
 }
 
@@ -690,14 +700,21 @@ export function primitivesOf(kind: FaultKind | undefined): readonly Primitive[] 
 
 /** True if the built-in kind with this name uses one of these primitives. */
 export function injects(name: string, ...primitives: readonly Primitive[]): boolean {
-  return primitivesOf(faultKinds.get(name)).some((one) => primitives.includes(one));
+  return uses(faultKinds.get(name), ...primitives);
+}
+
+export function uses(kind: FaultKind | undefined, ...primitives: readonly Primitive[]): boolean {
+  return primitivesOf(kind).some((one) => primitives.includes(one));
+}
+
+/** True if the kind can take one node away, and leave the others connected. */
+export function isolatesOne(kind: FaultKind): boolean {
+  return kind.isolating !== undefined || hasTag(kind, 'deposes');
 }
 
 /** True if a leader can lose its role under this kind, and not know it. */
 export function leavesAlive(kind: FaultKind | undefined): boolean {
-  return (
-    hasTag(kind, 'deposes') || primitivesOf(kind).some((one) => one === 'pause' || one === 'cut')
-  );
+  return hasTag(kind, 'deposes') || uses(kind, 'pause', 'cut');
 }
 
 /** The calls of a module use no link, so some faults would have nothing to act on. */

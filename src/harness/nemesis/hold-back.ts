@@ -11,7 +11,7 @@ export const holdBack: FaultKind = {
   lane: 'disk',
   title: 'one message between servers, or one flush, is delayed while everything else continues',
   needs: ['hold-back'],
-  tags: ['on-request'],
+  occasion: 'on-request',
   params: { item: { oneOf: items } },
   maxHoldMs: 1500,
   draw: (prng, { nodes }) => ({

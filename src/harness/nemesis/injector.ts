@@ -1,6 +1,7 @@
 /** Passes the injections of one fault to the world. The ledger keeps overlapping faults from undoing each other. */
 import { all, sleep, type Task } from '../../base/task.ts';
 import type { FaultSite, HeldInjection } from '../interfaces/fault-kind.ts';
+import { nodeCountOf } from '../interfaces/processes.ts';
 import type { Injection } from '../interfaces/world.ts';
 import { failureOf } from '../interfaces/world-error.ts';
 import type { PlanFault } from '../plan/plan.ts';
@@ -70,21 +71,23 @@ export class Injector {
   }
 
   *#startNode(node: number, variant: string | undefined): Task {
-    const { world, word, supervisor } = this.#context;
+    const { world, names, supervisor } = this.#context;
     const others = this.#heldWithout(node);
     if (others.length === this.held.length)
-      throw new Error(`this fault has not stopped ${word} ${node}, so it cannot start it`);
+      throw new Error(`this fault has not stopped ${names(node)}, so it cannot start it`);
     if (!this.#exchange(others).some(Boolean))
-      throw new Error(`another fault keeps ${word} ${node} down`);
+      throw new Error(`another fault keeps ${names(node)} down`);
     supervisor.watch(node);
     yield* world.inject({ action: 'start', node, variant });
   }
 
   /** The held injections without the kill of this node. Throws if a step may not stop or start the node. */
   #heldWithout(node: number): readonly HeldInjection[] {
-    const { nodes, word } = this.#context;
+    const { plan, world, names } = this.#context;
     if (!this.#isSiteOpen) throw new Error('the fault is over');
-    if (!nodes.includes(node)) throw new Error(`there is no ${word} ${node}`);
+    const isOfSystem = Number.isInteger(node) && node >= 1 && node <= nodeCountOf(plan);
+    if (!isOfSystem && world.services?.groupAt({ node }) === undefined)
+      throw new Error(`there is no ${names(node)}`);
     return this.held.filter((one) => slotOf(one) !== slotOf({ action: 'kill', node }));
   }
 

@@ -6,7 +6,8 @@
 import type { Prng } from '../../base/prng.ts';
 import { hasTag } from '../interfaces/fault-kind.ts';
 import type { PlanFault } from '../plan/plan.ts';
-import { type FaultKinds, faultKinds, injects, laneOf, lanes } from './faults.ts';
+import { lasting, lengthOf } from '../plan/plan-fault.ts';
+import { type FaultKinds, faultKinds, injects, laneOf, lanes, uses } from './faults.ts';
 import { STEP_TIMEOUT_MS } from './own-steps.ts';
 import { SLOW_PACE } from './plan-clock.ts';
 import { MAX_CALM_MS } from './reactions.ts';
@@ -47,7 +48,7 @@ export function withLongFaults(
     const chosen = chooseFailovers(lane, options, kinds);
     return lane.map((fault, index) => {
       if (chosen.has(fault)) return againstLeader(fault, options, kinds);
-      const nextMs = lane[index + 1]?.at ?? options.timeLimitMs;
+      const nextMs = lane[index + 1]?.start.atMs ?? options.timeLimitMs;
       return options.isLengthSet || name === 'connection' || index % 2 === 1
         ? fault
         : stretched(fault, nextMs);
@@ -91,39 +92,40 @@ function againstLeader(fault: PlanFault, options: LongFaultOptions, kinds: Fault
   const { timeMs } = options;
   return {
     ...aimed,
-    failover: { withinMs: limitOf(options), leaderlessMs: typeof timeMs === 'number' ? timeMs : 0 },
-    heal: { after: Math.max(MIN_AFTER_FAILOVER_MS, lengthOf(fault)) },
+    end: {
+      on: 'failover',
+      afterMs: Math.max(MIN_AFTER_FAILOVER_MS, lengthOf(fault)),
+      withinMs: limitOf(options),
+      leaderlessMs: typeof timeMs === 'number' ? timeMs : 0,
+    },
   };
 }
 
 /** Long runs have long gaps. The fault takes at least half of the time until the next one. */
 function stretched(fault: PlanFault, nextMs: number): PlanFault {
-  const halfMs = Math.min(MAX_STRETCHED_MS, Math.floor((nextMs - startOf(fault)) / 2));
-  return { ...fault, heal: { after: Math.max(halfMs, lengthOf(fault)) } };
+  const halfMs = Math.min(MAX_STRETCHED_MS, Math.floor((nextMs - fault.start.atMs) / 2));
+  return lasting(fault, Math.max(halfMs, lengthOf(fault)));
 }
 
 /** A failover has a wait before and after it, so that no other fault takes the majority away. */
 function withRests(faults: readonly PlanFault[], servingWithinMs: number): readonly PlanFault[] {
   let burst = 0;
   return faults
-    .toSorted((a, b) => startOf(a) - startOf(b))
+    .toSorted((a, b) => a.start.atMs - b.start.atMs)
     .map((fault) => {
       // A system recovers from a broken connection at once.
       if (injects(fault.kind, 'break')) return fault;
-      const isFailover = fault.failover !== undefined;
+      const isFailover = fault.end.on === 'failover';
       const waits = isFailover || burst >= MAX_BURST;
       if (waits) burst = 0;
       burst += isFailover ? MAX_BURST : 1;
-      return waits ? { ...fault, servingWithinMs } : fault;
+      return waits ? { ...fault, start: { ...fault.start, servingWithinMs } } : fault;
     });
 }
 
-const startOf = ({ at = 0 }: PlanFault): number => at;
-const lengthOf = ({ heal }: PlanFault): number => (heal === 'final' ? 0 : heal.after);
-
 /** True if the fault stops the time of the plan. */
-export function waitsForSystem({ failover, servingWithinMs, stopsClock }: PlanFault): boolean {
-  return failover !== undefined || servingWithinMs !== undefined || stopsClock === true;
+export function waitsForSystem({ start, end, stopsClock }: PlanFault): boolean {
+  return end.on === 'failover' || start.servingWithinMs !== undefined || stopsClock === true;
 }
 
 /**
@@ -133,21 +135,27 @@ export function waitsForSystem({ failover, servingWithinMs, stopsClock }: PlanFa
  */
 export function reserveForWaits(
   faults: readonly PlanFault[],
+  kinds: FaultKinds,
   pauseMs: number,
   checks = 0,
   progressMs = 0,
 ): number {
   const pace = Math.min(1, pauseMs / SLOW_PACE.pauseMs);
-  const takeoverMs = Math.max(0, ...faults.map((fault) => fault.takeoverMs ?? 0));
+  const takeoverMs = Math.max(
+    0,
+    ...faults.map(({ end }) => (end.on === 'takeover' ? end.withinMs : 0)),
+  );
   let reserveMs = checks * SLOW_PACE.afterMs + pace * (2 * progressMs + takeoverMs);
   for (const fault of faults) {
-    if (fault.insteadOf !== undefined) continue;
+    const { start, end } = fault;
+    if (start.insteadOf !== undefined) continue;
     // A wait for service first lets the open faults end.
     reserveMs += pace * lengthOf(fault);
-    if (progressMs > 0 && injects(fault.kind, 'kill', 'power-loss'))
+    if (progressMs > 0 && uses(kinds.get(fault.kind), 'kill', 'power-loss'))
       reserveMs += SLOW_PACE.afterMs + pace * SLOW_RESTART_MS;
     const stepMs = fault.stopsClock === true ? STEP_TIMEOUT_MS : undefined;
-    for (const limitMs of [fault.servingWithinMs, fault.failover?.withinMs, stepMs, stepMs]) {
+    const failoverMs = end.on === 'failover' ? end.withinMs : undefined;
+    for (const limitMs of [start.servingWithinMs, failoverMs, stepMs, stepMs]) {
       if (limitMs !== undefined) reserveMs += SLOW_PACE.afterMs + pace * (limitMs + MAX_CALM_MS);
     }
   }

@@ -6,48 +6,44 @@
  */
 
 import { required } from '../../base/assert.ts';
-import { nodeWordOf } from '../../base/node-word.ts';
 import { RandomStreams } from '../../base/prng.ts';
 import { all, Signal, sleep, type Task, until } from '../../base/task.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { HistoryRecorder } from '../history/history.ts';
-import { actionsOf, type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
+import { actionsOf, type Expectation, type FaultKind } from '../interfaces/fault-kind.ts';
 import { disksOf, streamsOf } from '../interfaces/machines.ts';
-import { sparedNodes } from '../interfaces/node-kinds.ts';
+import { type HeldInjection, nameOf, rowOf } from '../interfaces/primitives.ts';
+import { idsUpTo, nodeNameIn } from '../interfaces/processes.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
 import { isReading, type Workload } from '../interfaces/workload.ts';
 import type { Injection, World } from '../interfaces/world.ts';
-import {
-  ACKNOWLEDGED,
-  type Plan,
-  type PlanFault,
-  type PlanPhase,
-  SERVICE_WRITE,
-} from '../plan/plan.ts';
-import { ActiveFault } from './active-fault.ts';
+import type { Plan, PlanPhase } from '../plan/plan.ts';
+import { ACKNOWLEDGED, type PlanFault } from '../plan/plan-fault.ts';
+import { ActiveFault, type Decisions } from './active-fault.ts';
 import { BoundFaults } from './bound-faults.ts';
+import { Ends } from './ends.ts';
 import {
-  excludeEachOther,
   type FaultKinds,
   faultKindsOf,
-  injects,
+  isolatesOne,
   laneOf,
   leavesAlive,
+  mustWaitFor,
   mustWrite,
+  uses,
 } from './faults.ts';
 import { Ledger } from './ledger.ts';
 import { MIN_SERVING_LIMIT_MS } from './long-faults.ts';
 import type { NemesisContext } from './nemesis-context.ts';
 import { OldConnections } from './old-connections.ts';
 import { PlanClock } from './plan-clock.ts';
-import { RareWrites } from './rare-writes.ts';
 import { type ProgressWatch, Reactions } from './reactions.ts';
 import { scriptOrder } from './script-order.ts';
 import { isRecoveringSlowly } from './slow-recovery.ts';
+import { type Cue, ignoresLanes, isAwaited, Starts } from './starts.ts';
 import { isSubstitute, Substitutes } from './substitutes.ts';
 import { faultsOfServices, Supervisor } from './supervisor.ts';
-import { Triggers } from './triggers.ts';
 import { Victims } from './victims.ts';
 
 /** Within this time after the start of a fault, the clients have done something, although they pause. */
@@ -77,8 +73,7 @@ export class Nemesis {
   readonly clock: PlanClock;
   readonly bound: BoundFaults;
   readonly supervisor: Supervisor;
-  /** After a failover, these faults wait for a read that reaches the old leader: see old-leader.ts. */
-  readonly unvisited = new Set<PlanFault>();
+  readonly ends: Ends;
   /** The present phase of the plan. Its silence ends by the plan's clock. */
   phase: { readonly load: PlanPhase['load']; readonly silentUntilNs: number } | undefined;
   /** See `decide`. */
@@ -86,8 +81,9 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #context: NemesisContext;
   readonly #kinds: FaultKinds;
-  readonly #triggers: Triggers;
-  readonly #rareWrites: RareWrites;
+  readonly #decisions: Decisions;
+  readonly #starts: Starts;
+  readonly #reactions: Reactions;
   readonly #substitutes: Substitutes;
   /** Fires when the workload is over. No fault of the plan begins afterwards. */
   readonly #over = new Signal();
@@ -104,31 +100,14 @@ export class Nemesis {
     const { plan, world, recorder, system, workload, progress, spawn } = options;
     const kinds = faultKindsOf(system);
     const faults = this.#faults;
-    const nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
-    const spared = sparedNodes(system, nodes.length);
-    const exposed = nodes.filter((node) => !spared.includes(node));
     const streams = streamsOf(world) ?? new RandomStreams(plan.seed);
+    const names = (node: number): string => world.services?.nameOf(node) ?? nodeNameIn(plan, node);
     const ledger = new Ledger();
     const clock = new PlanClock(world);
-    const victims = new Victims({
-      script: plan.file === undefined ? undefined : workload?.script,
+    const supervisor = new Supervisor({
       plan,
       world,
       system,
-      streams,
-      ledger,
-      exposed,
-      over: this.#over,
-    });
-    const hasLostNode = (): boolean => this.supervisor.finalExit !== undefined;
-
-    this.clock = clock;
-    this.bound = new BoundFaults(plan, clock);
-    this.supervisor = new Supervisor({
-      world,
-      nodes,
-      crashes: system.nodes.crashes,
-      othersMs: plan.final.timeoutMs / 3,
       recorder,
       ledger,
       faults,
@@ -136,38 +115,36 @@ export class Nemesis {
       spawn,
       onStarted: () => this.#retry(this.#waiting.splice(0)),
     });
+
+    this.clock = clock;
+    this.bound = new BoundFaults(plan, clock);
+    this.supervisor = supervisor;
     this.#options = options;
     this.#kinds = kinds;
-    this.#triggers = new Triggers(world);
-    this.#rareWrites = new RareWrites(world, clock, () => this.#isClosed);
+    this.#starts = new Starts(world, clock, () => this.#isClosed);
     this.#substitutes = new Substitutes({ plan, world, recorder, kinds, clock });
     this.#unstartedCount = plan.faults.filter((fault) => !isSubstitute(fault, plan)).length;
-    this.#context = {
-      plan,
-      world,
-      recorder,
-      streams,
-      word: nodeWordOf(plan),
-      nodes,
-      exposed,
-      faults,
-      unvisited: this.unvisited,
-      clock,
-      ledger,
+    this.#context = { plan, world, recorder, streams, names, clock, ledger, supervisor, spawn };
+
+    const victims = new Victims(this.#context, system, workload?.script, this.#over);
+    const hasLostNode = (): boolean => supervisor.finalExit !== undefined;
+    const reactions = new Reactions(world, recorder, { progress, hasLostNode, workload });
+    const nodes = idsUpTo(plan.cluster.nodes);
+    this.#reactions = reactions;
+    this.ends = new Ends({ plan, world, clock, bound: this.bound, reactions, progress, nodes });
+    this.#decisions = {
       victims,
-      bound: this.bound,
-      reactions: new Reactions(world, recorder, { progress, hasLostNode, workload }),
+      isPostponed: (expectation) => this.#awaitsTraffic(expectation),
+      ends: this.ends,
       oldConnections: new OldConnections(world, clock, () => faults.some((one) => one.isInjected)),
-      supervisor: this.supervisor,
-      progress,
-      spawn,
     };
 
+    const { triggers } = this.#starts;
     world.on('protocol', (event) => {
       victims.observe(event);
-      this.#triggers.reached(event.node, event.act);
+      triggers.reached(event.node, event.act);
     });
-    world.on('logged-step', ({ node, act }) => this.#triggers.reached(node, act));
+    world.on('logged-step', ({ node, act }) => triggers.reached(node, act));
   }
 
   /** The actions that the faults of the plan will inject. */
@@ -178,13 +155,13 @@ export class Nemesis {
   /** The workload begins. `betweenPhases` runs before each later phase of the plan, while its clock is stopped. */
   start(betweenPhases: () => Task): void {
     const { plan, world, spawn } = this.#options;
-    const timed = plan.faults.filter((one) => one.isScripted !== true && !this.bound.has(one));
+    const timed = plan.faults.filter((one) => one.start.on !== 'script' && !this.bound.has(one));
     disksOf(world)?.beginWorkload();
     spawn(this.#awaitFirstWrites(timed));
     spawn(this.#playScript());
     this.#substitutes.beginWorkload();
-    if (timed.some(({ when }) => when?.act === SERVICE_WRITE))
-      this.#rareWrites.watch(this.#kinds, this.#context.exposed);
+    if (timed.some(({ start }) => start.on === 'write'))
+      this.#starts.rareWrites.watch(this.#decisions.victims.exposed);
     for (const phase of plan.phases?.slice(1) ?? []) spawn(this.#enterPhase(phase, betweenPhases));
     for (const fault of timed) if (!isSubstitute(fault, plan)) spawn(this.#schedule(fault));
   }
@@ -199,8 +176,14 @@ export class Nemesis {
 
   /** Kills a node after everything was healed, and returns when that is verified. The next `healAll` starts it again. */
   killLast(node: number): Task {
-    const target = { nodes: [node] };
-    const fault = this.#launch({ id: 'last', kind: 'kill', target, params: {}, heal: 'final' });
+    const fault = this.#launch({
+      id: 'last',
+      kind: 'kill',
+      target: { nodes: [node] },
+      params: {},
+      start: { on: 'time', atMs: 0 },
+      end: { on: 'final' },
+    });
     return fault.begun.wait();
   }
 
@@ -212,7 +195,7 @@ export class Nemesis {
   operationSucceeded({ op, f, node }: HistoryEntry): void {
     this.bound.succeeded(required(op, 'the id of the operation'));
     if (node !== undefined && !isReading(this.#options.workload, f))
-      this.#triggers.reached(node, ACKNOWLEDGED);
+      this.#starts.triggers.reached(node, ACKNOWLEDGED);
   }
 
   /** The run has shown a violation for certain. No further fault begins. */
@@ -257,9 +240,9 @@ export class Nemesis {
   get soleIsolation(): Isolation | undefined {
     const [only, other] = this.#active;
     if (only === undefined || other !== undefined || this.#isNodeDown) return undefined;
-    const { kind, record } = only;
-    const isolates = kind.isolating !== undefined || hasTag(kind, 'deposes');
-    return isolates && record.nodes.length === 1 ? this.isolations[0] : undefined;
+    return isolatesOne(only.kind) && only.record.nodes.length === 1
+      ? this.isolations[0]
+      : undefined;
   }
 
   /** A fault is active, or a node is down after a failed start or a crash. */
@@ -276,15 +259,10 @@ export class Nemesis {
     return this.#unstartedCount > 0 || this.#faults.some(isRecent);
   }
 
-  /** A fault that is scripted, begins a branch, follows a write or is held for a failover has not ended yet. The workload waits for it. */
+  /** A fault for which the workload waits has not ended yet. */
   get hasUnfinished(): boolean {
-    const isAwaited = ({ failover, branch, isScripted, heal, when }: PlanFault): boolean =>
-      when?.act === SERVICE_WRITE ||
-      failover !== undefined ||
-      branch !== undefined ||
-      (isScripted === true && heal !== 'final');
     const willRun = (fault: PlanFault): boolean =>
-      !this.#leftOut.has(fault) && (fault.insteadOf === undefined || this.#due.has(fault));
+      !this.#leftOut.has(fault) && (fault.start.insteadOf === undefined || this.#due.has(fault));
     return this.#options.plan.faults.some(
       (fault) => isAwaited(fault) && willRun(fault) && this.#find(fault)?.state !== 'done',
     );
@@ -312,7 +290,7 @@ export class Nemesis {
   }
 
   get #isNodeDown(): boolean {
-    return this.supervisor.waiting.size > 0 || this.supervisor.finalExit !== undefined;
+    return this.supervisor.isRestarting || this.supervisor.finalExit !== undefined;
   }
 
   #find(fault: PlanFault): ActiveFault | undefined {
@@ -328,9 +306,9 @@ export class Nemesis {
     const { plan, world, system } = this.#options;
     const disks = disksOf(world);
     if (disks === undefined || !mustWrite(plan, system)) return;
-    if (!faults.some(({ kind }) => injects(kind, 'power-loss', 'damage'))) return;
-    const { reactions } = this.#context;
-    yield* this.clock.stopDuring('the first write of each node', reactions.firstWrites(disks));
+    if (!faults.some(({ kind }) => uses(this.#kinds.get(kind), 'power-loss', 'damage'))) return;
+    const writes = this.#reactions.firstWrites(disks);
+    yield* this.clock.stopDuring('the first write of each node', writes);
   }
 
   *#enterPhase({ at, load, silentMs = 0 }: PlanPhase, betweenPhases: () => Task): Task {
@@ -344,7 +322,7 @@ export class Nemesis {
   /** A generated fault waits for its time, for traffic, for a serving system, for its trigger, and for its lane. */
   *#schedule(planned: PlanFault): Task {
     const rank = this.#scheduledCount++;
-    yield* sleep(this.clock, planned.at ?? 0);
+    yield* sleep(this.clock, planned.start.atMs);
     const fault = yield* this.#substitutes.choose(planned);
     if (fault !== planned) this.#leftOut.add(planned);
     if (fault === undefined) {
@@ -353,22 +331,25 @@ export class Nemesis {
     }
     yield* this.#awaitServiceFor(fault);
     yield* this.#awaitSlowRecovery();
-    const isBlocked = (): boolean => this.#mustWait(fault);
-    if (fault.when?.act === SERVICE_WRITE) return yield* this.#beginAfterWrite(fault, fault.when);
-    const reporter = fault.when && (yield* this.#triggers.wait(fault.when, rank, isBlocked));
-    yield* this.#begin(fault, reporter);
-  }
-
-  *#beginAfterWrite(fault: PlanFault, when: NonNullable<PlanFault['when']>): Task {
-    const isBlocked = (): boolean => this.#mustWait(fault) || this.#leftOut.has(fault);
-    const write = yield* this.#rareWrites.wait(when, isBlocked);
-    if (write === undefined) {
+    const cue = yield* this.#starts.awaitCue(fault.start, {
+      rank,
+      isBlocked: () => this.#mustWait(fault),
+      isLeftOut: () => this.#leftOut.has(fault),
+    });
+    if (cue !== undefined) yield* this.#begin(fault, cue);
+    else {
       this.#leftOut.add(fault);
       this.#unstartedCount--;
-      return;
     }
-    const active = yield* this.#begin(fault, write.node);
-    if (active !== undefined) active.record.afterWrite = write.kind;
+  }
+
+  /** A node that another fault has stopped has no traffic. In a script, that fault ends only after this one is verified. */
+  #awaitsTraffic(expectation: Expectation): boolean {
+    if (expectation.probe !== 'connections') return false;
+    if (this.#options.progress === undefined || this.clock.waitingFor !== undefined) return false;
+    const stopsNode = (one: HeldInjection): boolean =>
+      rowOf(one).stops === true && nameOf(one) === nameOf(expectation);
+    return this.#active.some(({ injections }) => injections.some(stopsNode));
   }
 
   /** Each action of a script waits until the one before it is verified. */
@@ -391,28 +372,28 @@ export class Nemesis {
   }
 
   *#awaitServiceFor(fault: PlanFault): Task {
-    const { servingWithinMs, isScripted } = fault;
+    const { servingWithinMs, on } = fault.start;
     if (servingWithinMs === undefined || this.#leftOut.has(fault)) return;
-    yield* this.#awaitService(servingWithinMs, isScripted === true ? 'at once' : 'after the heals');
+    yield* this.#awaitService(servingWithinMs, on === 'script' ? 'at once' : 'after the heals');
   }
 
   *#awaitSlowRecovery(): Task {
-    const { workload } = this.#options;
-    if (workload === undefined || this.#isClosed) return;
-    if (yield* isRecoveringSlowly(this.#context, workload))
+    const { workload, progress } = this.#options;
+    if (workload === undefined || progress === undefined || this.#isClosed) return;
+    if (yield* isRecoveringSlowly(this.#context, this.#faults, workload, progress))
       yield* this.#awaitService(MIN_SERVING_LIMIT_MS, 'after the heals');
   }
 
   *#awaitService(withinMs: number, from: 'at once' | 'after the heals'): Task {
     if (this.#over.hasFired) return;
-    const { world, nodes, reactions } = this.#context;
+    const { plan, world } = this.#context;
     const resume = this.clock.stop('the system to serve again');
     try {
       while (from === 'after the heals' && !this.#isIdle) {
         yield* sleep(world, IDLE_POLL_MS);
         if (this.#over.hasFired) return;
       }
-      yield* reactions.service(nodes, withinMs);
+      yield* this.#reactions.service(idsUpTo(plan.cluster.nodes), withinMs);
     } finally {
       resume();
     }
@@ -422,16 +403,16 @@ export class Nemesis {
   get #isIdle(): boolean {
     return (
       this.#faults.length === this.#due.size &&
-      this.#active.every(({ planned }) => planned.isScripted) &&
-      !this.#triggers.awaitsWrite
+      this.#active.every(({ planned }) => planned.start.on === 'script') &&
+      !this.#starts.triggers.awaitsWrite
     );
   }
 
   /** Begins the fault as soon as no other fault excludes it. Returns undefined if it does not run. */
-  *#begin(fault: PlanFault, reporter?: number): Task<ActiveFault | undefined> {
+  *#begin(fault: PlanFault, cue?: Cue): Task<ActiveFault | undefined> {
     while (!this.#isClosed && !this.#leftOut.has(fault)) {
       this.#due.add(fault);
-      if (!this.#mustWait(fault)) return this.#launch(fault, reporter);
+      if (!this.#mustWait(fault)) return this.#launch(fault, cue);
       yield* until((retry) => this.#waiting.push({ kind: this.#kindOf(fault), retry }));
     }
     return undefined;
@@ -439,18 +420,15 @@ export class Nemesis {
 
   /** True while a fault is active that this one must not overlap with. */
   #mustWait(fault: PlanFault): boolean {
-    if (fault.isScripted === true || fault.branch !== undefined) return false;
-    if (this.supervisor.waiting.size > 0) return true;
+    if (ignoresLanes(fault)) return false;
+    if (this.supervisor.isRestarting) return true;
     const kind = this.#kindOf(fault);
-    // An old leader shows its mistakes only briefly, and only to requests that reach it.
-    const disturbs = (other: ActiveFault): boolean =>
-      excludeEachOther(kind, other.kind) ||
-      (kind.family === 'connection' && other.planned.failover !== undefined);
-    return this.#active.some(disturbs);
+    return this.#active.some((other) => mustWaitFor(kind, other.kind, other.planned.end));
   }
 
-  #launch(planned: PlanFault, reporter?: number): ActiveFault {
-    const fault = new ActiveFault(this.#context, planned, this.#kindOf(planned), reporter);
+  #launch(planned: PlanFault, cue: Cue = {}): ActiveFault {
+    const kind = this.#kindOf(planned);
+    const fault = new ActiveFault(this.#context, this.#decisions, planned, kind, cue);
     this.#unstartedCount--;
     this.#faults.push(fault);
     this.#options.spawn(this.#runToEnd(fault));
@@ -464,9 +442,8 @@ export class Nemesis {
     const index = waiting.findIndex(({ kind }) => laneOf(kind) === laneOf(fault.kind));
     if (index >= 0) this.#retry(waiting.splice(index, 1));
     // These faults also wait for other lanes, and other lanes wait for them.
-    const crossesLanes = ({ kind }: { kind: FaultKind }): boolean =>
-      hasTag(kind, 'alone') || kind.family === 'connection';
-    if ([fault, ...waiting].some(crossesLanes)) this.#retry(waiting.splice(0));
+    if ([fault, ...waiting].some(({ kind }) => kind.disturbs !== undefined))
+      this.#retry(waiting.splice(0));
   }
 
   #retry(waiting: readonly { readonly retry: () => void }[]): void {

@@ -1,6 +1,6 @@
 /** Runs the steps of a fault that a system or a service brings, each within its time limit. */
 import { race, sleep, type Task } from '../../base/task.ts';
-import { messageOf } from '../../base/thrown.ts';
+import { failureMessageOf } from '../../base/thrown.ts';
 import type { FaultSteps } from '../interfaces/fault-kind.ts';
 import type { World } from '../interfaces/world.ts';
 
@@ -38,7 +38,7 @@ export function* runStep(clock: Clock, steps: FaultSteps, name: 'start' | 'heal'
       yield* steps[name]?.() ?? [];
       return undefined;
     } catch (error) {
-      return `${name}() failed: ${messageOf(error)}`;
+      return `${name}() failed: ${failureMessageOf(error)}`;
     }
   }
   const late = `${name}() did not finish within ${timeoutMs} ms; if it needs longer, raise \`timeoutMs\` of the fault`;
@@ -62,7 +62,7 @@ export function verifyStep(
         if (isInEffect === (after === 'start')) return [];
         failure = `verify() was still ${isInEffect} ${when}, so ${after}() had no visible effect`;
       } catch (error) {
-        failure = `verify() still failed ${when}: ${messageOf(error)}`;
+        failure = `verify() still failed ${when}: ${failureMessageOf(error)}`;
       }
       yield* sleep(clock, STEP_RETRY_MS);
     }

@@ -5,12 +5,8 @@
  */
 import { race, sleep, type Task, until } from '../../base/task.ts';
 import type { World } from '../interfaces/world.ts';
-import type { PlanFault } from '../plan/plan.ts';
-import type { FaultKinds } from './faults.ts';
+import type { WriteStart } from '../plan/plan-fault.ts';
 import type { PlanClock } from './plan-clock.ts';
-import { watchWrites } from './write-watches.ts';
-
-type When = NonNullable<PlanFault['when']>;
 
 /** A kind that has come within this time is expected again soon, so more frequent kinds wait for it. */
 const RECENT_MS = 2000;
@@ -34,7 +30,7 @@ interface Tally {
 }
 
 interface Waiter {
-  readonly when: When;
+  readonly start: WriteStart;
   readonly isBlocked: () => boolean;
   waitedMs: number;
   fire?: (write: StruckWrite) => void;
@@ -60,22 +56,17 @@ export class RareWrites {
   }
 
   /** Begins to count the writes of these nodes. */
-  watch(kinds: FaultKinds, nodes: readonly number[]): void {
-    const names = new Set([...kinds.values()].flatMap(({ service }) => service ?? []));
-    for (const name of names) {
-      for (const node of nodes) {
-        watchWrites(this.#world, name, node, ({ kind, isEmpty }) => {
-          // A kill after a write that has changed nothing is not worth a wait.
-          if (isEmpty) return false;
-          return this.#takes({ node, kind: `${name}: ${kind.slice(0, KIND_CHARACTERS)}` });
-        });
-      }
-    }
+  watch(nodes: readonly number[]): void {
+    this.#world.services?.watchWrites(({ node, service, kind, isEmpty }) => {
+      // A kill after a write that has changed nothing is not worth a wait.
+      if (isEmpty || !nodes.includes(node)) return false;
+      return this.#takes({ node, kind: `${service}: ${kind.slice(0, KIND_CHARACTERS)}` });
+    });
   }
 
   /** Returns undefined if no write is left to wait for. The reply to the returned write is lost, so the caller has to kill its node. */
-  *wait(when: When, isBlocked: () => boolean): Task<StruckWrite | undefined> {
-    const waiter: Waiter = { when, isBlocked, waitedMs: 0 };
+  *wait(start: WriteStart, isBlocked: () => boolean): Task<StruckWrite | undefined> {
+    const waiter: Waiter = { start, isBlocked, waitedMs: 0 };
     const resume = this.#clock.stop('a rare write to a service');
     this.#waiters.add(waiter);
     try {
@@ -94,7 +85,7 @@ export class RareWrites {
   }
 
   *#giveUp(waiter: Waiter): Task<undefined> {
-    const { write, withinMs = 0 } = waiter.when;
+    const { write, withinMs } = waiter.start;
     const hasHope = (): boolean =>
       write !== undefined || [...this.#tallies.values()].some(({ kills }) => kills === 0);
     while (!this.#isClosed() && this.#waitedMs < withinMs && hasHope()) {
@@ -121,8 +112,8 @@ export class RareWrites {
     return true;
   }
 
-  #isWanted({ when, waitedMs }: Waiter, kind: string, tally: Tally): boolean {
-    if (when.write !== undefined) return when.write === kind;
+  #isWanted({ start, waitedMs }: Waiter, kind: string, tally: Tally): boolean {
+    if (start.write !== undefined) return start.write === kind;
     if (tally.kills > 0 && waitedMs < PATIENCE_MS) return false;
     const recentNs = this.#world.nowNs() - RECENT_MS * 1e6;
     // This write is not counted, so that two kinds that always come together do not wait for each other.

@@ -13,11 +13,10 @@ export function scriptOrder(faults: readonly PlanFault[]): readonly ScriptedActi
   const begins: ScriptedAction[] = [];
   const heals: ScriptedAction[] = [];
   for (const fault of faults) {
-    const { isScripted, at: atMs = 0, heal } = fault;
-    if (isScripted !== true) continue;
-    begins.push({ action: 'begin', fault, atMs });
-    if (heal !== 'final')
-      heals.unshift({ action: 'heal', fault, atMs: atMs + Math.max(1, heal.after) });
+    const { start, end } = fault;
+    if (start.on === 'script') begins.push({ action: 'begin', fault, atMs: start.atMs });
+    if (end.on === 'script')
+      heals.unshift({ action: 'heal', fault, atMs: start.atMs + Math.max(1, end.afterMs) });
   }
   return [...heals, ...begins].sort((a, b) => a.atMs - b.atMs);
 }

@@ -1,453 +1,295 @@
-/** The faults of a service that is one program. */
+/** The built-in faults, aimed at the servers of a service or at the links that lead to them, as in `db-kill`. */
 
 import { required } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
-import { all, now, sleep, type Task, until, untilDone } from '../../base/task.ts';
-import { type BreakOrder, Breaks } from '../interfaces/breaks.ts';
+import { sleep, type Task } from '../../base/task.ts';
+import type { BreakOrder } from '../interfaces/breaks.ts';
 import {
+  type Aim,
   conditionOf,
   type FaultContext,
+  type FaultEffect,
   type FaultKind,
-  type FaultSteps,
+  type FaultParams,
   MIN_DELAY_MS,
 } from '../interfaces/fault-kind.ts';
-import { gapIn } from '../interfaces/primitives.ts';
-import type {
-  CommandsAt,
-  Refusal,
-  Refusals,
-  ServiceChange,
-  ServiceLink,
-  ServiceTarget,
-} from '../interfaces/service-program.ts';
+import { clockSetting, diskSetting } from '../interfaces/group.ts';
+import { gapIn, isServerOfService, rowOf } from '../interfaces/primitives.ts';
+import type { ServerRoles } from '../interfaces/running-service.ts';
+import type { UsedServices } from '../interfaces/used-services.ts';
 import type { World } from '../interfaces/world.ts';
-import type { FaultTarget } from '../plan/plan.ts';
-import { disturbances, disturbing, orderOf } from './connection-faults.ts';
-import { GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
-import { SERVICE_START_MS } from './own-steps.ts';
-import { refusalSteps } from './refusal-steps.ts';
-import {
-  failoverSteps,
-  lagSteps,
-  promotionSteps,
-  whyNoStandby,
-  withCatchUp,
-} from './replica-steps.ts';
+import { disturbances, disturbing } from './connection-faults.ts';
+import { builtIn, GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
 
-interface Scene extends FaultContext {
-  readonly name: string;
-  readonly service: ServiceTarget;
-  readonly world: World;
-  readonly refusals: Refusals | undefined;
+/** A fault of a service, before it has the name of one. */
+export interface ServiceFaultRow
+  extends Pick<FaultKind, 'title' | 'occasion' | 'series' | 'tags' | 'params'> {
+  /**
+   * - `links`: the victims are nodes of the system, and `nodes` adds the servers.
+   * - `servers`: the victim is a server, and `nodes` has its peers. It is the leader, unless the parameter `server` says `follower`.
+   */
+  readonly on: 'links' | 'servers';
+  /** Default: no parameters. */
+  readonly draw?: FaultKind['draw'];
+  /** Only some worlds can do that to some services. */
+  readonly movesClock?: true;
+  needs?(service: string): FaultKind['needs'];
+  /** Returns a reason if the running service is unfit for it. */
+  whyUnfit?(service: string): string | undefined;
+  effect(context: FaultContext, service: string): FaultEffect;
 }
 
-interface Row extends Pick<FaultKind, 'title' | 'draw' | 'tags' | 'params'> {
-  readonly needs?: FaultKind['needs'];
-  readonly isOfServer?: true;
-  /** Present if it needs commands of the server. */
-  readonly refusal?: Refusal;
-  /** Present if it needs more than one server. A server that has commands for the fault needs no standby. */
-  readonly servers?: 'standby' | 'replicas';
-  steps(scene: Scene): FaultSteps;
-}
-
-const SILENCE_MS = 500;
-/** A fault waits so long for traffic. For the first half, `lose-reply` waits for a write. */
+/** A fault waits so long for traffic. */
 const TRAFFIC_MS = 6000;
 const USERS_POLL_MS = 100;
 
-const oneNode = (prng: Prng): FaultTarget => ({ pick: prng.pick(['leader', 'any'] as const) });
-const drawNothing: Row['draw'] = () => ({ target: { pick: 'any' }, params: {} });
+export const DELAY_MS = { least: MIN_DELAY_MS, most: 10_000 } as const;
+export const ANY = { pick: 'any' } as const;
 
-function breaking(how: BreakOrder['how']): Row {
+const oneNode = (prng: Prng) => ({ pick: prng.pick(['leader', 'any'] as const) });
+const entranceIn = ({ nodes }: FaultContext): number =>
+  required(nodes.find(isServerOfService), 'the server to which the nodes connect');
+
+/** Only the links that the nodes use can be probed, and a probe passes both of their directions. */
+function betweenNodesAndServers(name: string): ServiceFaultRow['effect'] {
+  return (context) => {
+    const { injections, expectations } = builtIn(name).effect(context);
+    return {
+      nodes: context.victims,
+      injections,
+      expectations: expectations.filter((one) => 'to' in one && one.to === entranceIn(context)),
+    };
+  };
+}
+
+/** It disturbs the server's connections with its clients, which are the victims. */
+function breaking(how: BreakOrder['how'], occasion: 'always' | 'phases'): ServiceFaultRow {
   const { tags, needs, params, drawParams } = disturbing(how);
   return {
+    on: 'links',
     title: `the connections of the nodes with the service ${disturbances[how].effect}`,
+    occasion,
     tags: [...tags, 'slow-steps'],
-    needs,
+    needs: () => needs,
     params,
-    draw: (prng, { nodes }) => ({
-      target: { nodes: Array.from({ length: nodes }, (_, index) => index + 1) },
-      params: drawParams(prng),
-    }),
-    steps: (scene) => breakSteps(scene, how),
+    draw: (prng) => ({ target: { pick: 'all' }, params: drawParams(prng) }),
+    effect(context) {
+      const { victims: sides } = context;
+      const effect = builtIn(how).effect({ ...context, victims: [entranceIn(context)] });
+      const injections = effect.injections.map((injection) => ({ ...injection, sides }));
+      return { ...effect, nodes: sides, injections, verifyMs: TRAFFIC_MS };
+    },
   };
 }
 
-const ofServer = {
-  isOfServer: true,
-  tags: ['stops', 'slow-steps'],
-  draw: drawNothing,
-} as const;
-
-const ofReplicas = { isOfServer: true, servers: 'replicas', tags: ['slow-steps'] } as const;
-
-function refusing(refusal: Refusal, title: string): Row {
+function ofServer(name: string, title: string): ServiceFaultRow {
+  const { params = {}, draw, effect } = builtIn(name);
   return {
-    ...ofServer,
+    on: 'servers',
     title,
-    refusal,
-    tags: ['refuses', 'slow-steps'],
-    steps: (scene) =>
-      whenUsed(
-        scene,
-        scene.nodes,
-        true,
-        refusalSteps(scene, scene.refusals?.[refusal] as CommandsAt),
-      ),
+    occasion: 'by-name',
+    tags: ['slow-steps'],
+    params,
+    draw: (prng, context) => ({ target: ANY, params: draw(prng, context).params }),
+    effect,
   };
 }
 
-const ofStandby = {
-  ...ofServer,
-  servers: 'standby',
-  tags: ['refuses', 'slow-steps'],
-  steps: (scene: Scene) => whenUsed(scene, scene.nodes, true, failoverSteps(scene)),
-} as const;
+function stopping(name: string, title: string): ServiceFaultRow {
+  const { effect } = builtIn(name);
+  return { on: 'servers', title, occasion: 'always', tags: ['stops', 'slow-steps'], effect };
+}
 
-const failoverByCommands = refusing(
-  'failover',
-  'the sessions end, and those that replace them reach a server that is no longer the primary',
-);
+/** A host that can give the nodes a primitive of disks can give it to a service too. */
+const needingDisk =
+  (primitive: 'power-loss' | 'slow-disk' | 'fail-disk') =>
+  (service: string): FaultKind['needs'] => [
+    { of: 'setting', name: diskSetting(service) },
+    { of: 'world', whyNot: (world) => gapIn(world.primitives, primitive) },
+  ];
 
-const rows = {
+const misdating = (name: string, how: string): ServiceFaultRow => ({
+  ...ofServer(name, `the wall clock of the service ${how}`),
+  movesClock: true,
+  needs: (service) => [{ of: 'setting', name: clockSetting(service) }],
+});
+
+/** The faults that any service with servers can have. */
+export const serviceFaultRows = {
   reset: {
-    ...breaking('reset'),
+    ...breaking('reset', 'always'),
     params: { percent: { least: 1, most: 100 }, message: { default: 0, least: 1, most: 100 } },
   },
-  'lose-reply': breaking('lose-reply'),
+  'lose-reply': breaking('lose-reply', 'always'),
   cut: {
+    on: 'links',
     title: 'nothing passes between one node and the service, and neither is notified',
     tags: ['silences', 'deposes'],
     draw: (prng) => ({ target: oneNode(prng), params: {} }),
-    steps: (scene) => slowSteps(scene, Infinity, (link, isOn) => link.setCut(isOn)),
+    effect: betweenNodesAndServers('partition-one'),
   },
   delay: {
+    on: 'links',
     title: 'everything between one node and the service takes longer',
-    params: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
+    params: { delayMs: DELAY_MS },
     draw: (prng) => ({ target: oneNode(prng), params: { delayMs: prng.int(150, 400) } }),
-    steps(scene) {
-      const delayMs = Number(scene.params.delayMs);
-      return slowSteps(scene, 2 * delayMs, (link, isOn) => link.setDelay(isOn ? delayMs : 0));
-    },
+    effect: betweenNodesAndServers('slow-links'),
   },
   kill: {
-    ...ofServer,
-    title: 'kill -9 of the service',
+    ...stopping('kill', 'kill -9 of the service'),
     params: { refusesAfterMs: { default: 0 } },
-    steps: (scene) => stopSteps(scene, { action: 'kill' }),
   },
   'power-loss': {
-    ...ofServer,
-    title: 'the machine of the service loses its power',
-    steps: (scene) => stopSteps(scene, { action: 'power-loss' }),
+    ...stopping('power-loss', 'the machine of the service loses its power'),
+    needs: needingDisk('power-loss'),
   },
-  close: breaking('close'),
-  truncate: breaking('truncate'),
-  fragment: breaking('fragment'),
-  'half-open': breaking('half-open'),
+  close: breaking('close', 'phases'),
+  truncate: breaking('truncate', 'phases'),
+  fragment: breaking('fragment', 'phases'),
+  'half-open': breaking('half-open', 'phases'),
   sigterm: {
-    ...ofServer,
-    title: 'the service gets SIGTERM, and is killed if it does not exit in time',
+    ...stopping('sigterm', 'the service gets SIGTERM, and is killed if it does not exit in time'),
+    occasion: 'phases',
     params: { refusesAfterMs: { default: 0 }, graceMs: GRACE_MS },
-    draw: () => ({ target: { pick: 'any' }, params: { graceMs: SIGTERM_GRACE_MS } }),
-    steps: (scene) => stopSteps(scene, { action: 'kill', graceMs: Number(scene.params.graceMs) }),
+    draw: () => ({ target: ANY, params: { graceMs: SIGTERM_GRACE_MS } }),
   },
   pause: {
-    ...ofServer,
-    title: 'the service is paused (SIGSTOP) and later resumed',
+    ...stopping('pause', 'the service is paused (SIGSTOP) and later resumed'),
+    occasion: 'phases',
     tags: ['silences', 'slow-steps'],
-    steps: pauseSteps,
   },
-  'late-reply': breaking('late-reply'),
-  blackhole: breaking('blackhole'),
-  'read-only': refusing('read-only', 'the service refuses writes for a while'),
-  cancel: refusing('cancel', 'the service cancels the statements that wait'),
-  terminate: refusing('terminate', 'the service ends all sessions'),
-  full: refusing('full', 'the service has no connection or no memory left'),
-  failover: {
-    ...failoverByCommands,
-    servers: 'standby',
-    steps: (scene) => (scene.refusals?.failover ? failoverByCommands : ofStandby).steps(scene),
+  'late-reply': breaking('late-reply', 'phases'),
+  blackhole: breaking('blackhole', 'phases'),
+  'clock-bump': misdating('clock-bump', 'jumps, and jumps back'),
+  'clock-strobe': misdating('clock-strobe', 'jumps back and forth rapidly'),
+  'clock-rate': misdating('clock-rate', 'runs too fast or too slowly'),
+  'slow-disk': {
+    ...ofServer('slow-disk', 'the disk of the service is slow'),
+    needs: needingDisk('slow-disk'),
   },
-  stall: {
-    ...refusing('stall', 'a transaction stalls in its commit, while later ones overtake it'),
-    tags: ['slow-steps'],
+  'disk-full': {
+    ...ofServer('disk-full', 'the disk of the service is full'),
+    needs: needingDisk('fail-disk'),
   },
-  switchover: {
-    ...ofStandby,
-    title: 'the primary becomes a replica and keeps its sessions, as in a hosted service',
+  'disk-error': {
+    ...ofServer('disk-error', 'every write or every flush of the service fails with an I/O error'),
+    needs: needingDisk('fail-disk'),
   },
-  lag: {
-    ...ofReplicas,
-    title: 'the replicas of the service fall behind its primary',
-    params: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
-    draw: (prng) => ({ target: { pick: 'any' }, params: { delayMs: prng.int(300, 1000) } }),
-    steps: (scene) => whenUsed(scene, scene.nodes, true, lagSteps(scene)),
-  },
-  promote: {
-    ...ofReplicas,
-    title:
-      'the primary of the service dies, and a replica that may lack its last writes is promoted',
-    params: { lagMs: { least: 0, most: 10_000 } },
-    draw: (prng) => ({ target: { pick: 'any' }, params: { lagMs: prng.int(400, 1000) } }),
-    steps: (scene) => whenUsed(scene, scene.nodes, true, promotionSteps(scene)),
-  },
-} as const satisfies Record<ServiceFault, Row>;
+} as const satisfies Record<string, ServiceFaultRow>;
 
-/** A fault of a service, without the name of the service in front. */
-export type ServiceFault =
-  | 'reset'
-  | 'lose-reply'
-  | 'cut'
-  | 'delay'
-  | 'kill'
-  | 'power-loss'
-  | 'close'
-  | 'truncate'
-  | 'fragment'
-  | 'half-open'
-  | 'sigterm'
-  | 'pause'
-  | 'late-reply'
-  | 'blackhole'
-  | ('read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall')
-  | ('switchover' | 'lag' | 'promote');
+/** The fault of a service whose servers elect their leader. */
+export const PARTITION_OF_SERVERS: ServiceFaultRow = {
+  on: 'servers',
+  title: 'one server of the service is cut off from its other servers, but not from the nodes',
+  tags: ['silences'],
+  effect: builtIn('partition-one').effect,
+};
 
-/** What a database has beyond any program. */
-export interface DatabaseAbilities {
-  readonly refusals?: Refusals | undefined;
-  /** The fault for which it can get a standby. */
-  readonly standbyFor?: ServiceFault | undefined;
-  readonly replicas?: boolean;
-}
-
-export const ALL_SERVICE_FAULTS = Object.keys(rows) as readonly ServiceFault[];
-
-export function faultsWith(abilities: DatabaseAbilities): readonly ServiceFault[] {
-  return ALL_SERVICE_FAULTS.filter((fault) => {
-    const { refusal, servers }: Row = rows[fault];
-    if (fault === abilities.standbyFor) return true;
-    if (refusal !== undefined) return abilities.refusals?.[refusal] !== undefined;
-    return servers === undefined || (servers === 'replicas' && abilities.replicas === true);
-  });
-}
-
-/** The faults that any program can have. */
-export const SERVICE_FAULTS = faultsWith({});
-/** These need commands of the server. */
-export const REFUSALS = Object.values<Row>(rows).flatMap(({ refusal }) => refusal ?? []);
-
-/** The parameter of a cluster for which this service gets a mounted disk. */
-export const diskSetting = (name: string): string => `${name}LosesPower`;
+const servicesOf = (world: World): UsedServices => required(world.services, 'the services');
+const serversOf = (world: World, service: string): ServerRoles =>
+  required(servicesOf(world).get(service).servers, `the servers of ${service}`);
 
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
-export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
-  const { steps, isOfServer, refusal, servers, needs = [], ...row }: Row = rows[fault];
-  const serviceIn = (world: World): ServiceTarget => serviceOf(world, name);
-  const needsStandby = servers === 'standby' && !(refusal && refusals?.[refusal]);
+export function serviceFault(service: string, fault: string, row: ServiceFaultRow): FaultKind {
+  const { on, movesClock: _, needs, whyUnfit, effect, params, ...properties } = row;
   function* whyNoTraffic(world: World): Task<string | undefined> {
-    const why = needsStandby ? whyNoStandby(name, serviceIn(world)) : undefined;
+    const why = whyUnfit?.(service);
     if (why !== undefined) return why;
-    const { connected, others } = yield* usersOf(serviceIn(world));
-    if (connected.length > 0 || (isOfServer && others.length > 0)) return undefined;
-    return others.length > 0 ? undialled(name) : unused(name);
+    const { connected, others } = yield* servicesOf(world).groupOf(service).users();
+    if (connected.length > 0 || (on === 'servers' && others.length > 0)) return undefined;
+    return others.length > 0 ? undialled(service) : unused(service);
   }
-  const ofDisk: FaultKind['needs'] = [
-    { of: 'setting', name: diskSetting(name) },
-    { of: 'world', whyNot: (world) => gapIn(world.primitives, 'power-loss') },
-  ];
+  const isOfServers = on === 'servers';
   return {
-    params: {},
-    ...row,
-    name: `${name}-${fault}`,
-    service: name,
+    draw: () => ({ target: ANY, params: {} }),
+    ...properties,
+    name: `${service}-${fault}`,
+    service,
     family: 'own',
     lane: 'client',
-    needs: [
-      { of: 'traffic', whyNot: whyNoTraffic },
-      ...needs,
-      ...(fault === 'power-loss' ? ofDisk : []),
-    ],
+    params: {
+      ...params,
+      ...(isOfServers && { server: { default: 'leader', oneOf: ['leader', 'follower'] } }),
+    },
+    needs: [{ of: 'traffic', whyNot: whyNoTraffic }, ...(needs?.(service) ?? [])],
     maxHoldMs: 6000,
-    effect: (context) => ({
-      nodes: isOfServer ? [] : context.victims,
-      injections: [],
-      expectations: [],
-      steps({ world }) {
-        const service = serviceIn(world);
-        const own = steps({ ...context, name, world, refusals, service });
-        return isOfServer ? withCatchUp(own, service) : own;
-      },
-    }),
+    aim: (chosen, world, given) =>
+      isOfServers ? aimAtServer(service, world, given) : aimAtLinks(service, world, chosen),
+    effect(context) {
+      const own = effect(context, service);
+      if (!isOfServers) return own;
+      return { ...own, nodes: [], recover: (world) => recover(service, world, own) };
+    },
   };
 }
 
+/** A fault tests nothing if the nodes do not use the service, so it waits for them first. */
+function* awaitUsers(
+  service: string,
+  world: World,
+  countsOthers: boolean,
+): Task<readonly number[]> {
+  const deadlineNs = world.nowNs() + TRAFFIC_MS * 1e6;
+  for (;;) {
+    const { connected, others } = yield* servicesOf(world).groupOf(service).users();
+    const users = countsOthers ? [...connected, ...others] : connected;
+    if (users.length > 0 || world.nowNs() >= deadlineNs) return users;
+    yield* sleep(world, USERS_POLL_MS);
+  }
+}
+
+function* aimAtLinks(service: string, world: World, chosen: Aim): Task<Aim> {
+  const { victims } = chosen;
+  const users = yield* awaitUsers(service, world, false);
+  const aim = { ...chosen, nodes: [...victims, ...serversOf(world, service).all()] };
+  if (victims.some((node) => users.includes(node))) return aim;
+  const ofVictims = `node ${victims.join(', ')} had no traffic with ${service}`;
+  return { ...aim, whyMissed: users.length === 0 ? unused(service) : ofVictims };
+}
+
+function* aimAtServer(service: string, world: World, { server }: FaultParams): Task<Aim> {
+  const users = yield* awaitUsers(service, world, true);
+  const servers = serversOf(world, service);
+  const role = server === 'follower' ? 'follower' : 'leader';
+  const found = yield* servers.find(role);
+  const nodes = servers.peers();
+  const aim = { victims: [found ?? (nodes[0] as number)], nodes };
+  if (users.length === 0) return { ...aim, whyMissed: unused(service) };
+  return found === undefined ? { ...aim, whyMissed: `no server of ${service} was a ${role}` } : aim;
+}
+
+/** A fault of a server is over when the service serves again, and its replicas are up to date. */
+function* recover(service: string, world: World, { injections }: FaultEffect): Task {
+  const restarted: number[] = [];
+  for (const injection of injections) {
+    const { effect } = rowOf(injection);
+    if ((effect !== 'stop' && effect !== 'disk') || !('node' in injection)) continue;
+    const node = injection.node as number;
+    // Another fault of a script may keep the server down.
+    const { state } = yield* world.probe({ probe: 'process', node });
+    if (state !== 'running') continue;
+    yield* servicesOf(world).awaitServer(node, world);
+    restarted.push(node);
+  }
+  yield* serversOf(world, service).recover(restarted);
+}
+
 /** For a program that may keep its state only in memory, as a stub does. Its loss would be blamed on the nodes. */
-export function onlyWithFiles(kind: FaultKind, name: string): FaultKind {
+export function onlyWithFiles(kind: FaultKind, service: string): FaultKind {
   const traffic = required(conditionOf(kind, 'traffic'), 'the condition of a service');
   function* whyNot(world: World): Task<string | undefined> {
     const why = yield* traffic.whyNot(world);
-    if (why !== undefined || serviceOf(world, name).hasFiles?.() !== false) return why;
-    return `${name} has no files in data, so it would lose its state. To inject them anyway, list them in its \`faults\``;
+    const group = servicesOf(world).groupOf(service);
+    const servers = serversOf(world, service).peers();
+    if (why !== undefined || servers.some((one) => group.hasFiles?.(one) !== false)) return why;
+    return `${service} has no files in data, so it would lose its state. To inject them anyway, list them in its \`faults\``;
   }
   const needs = kind.needs.map((need) => (need === traffic ? { ...traffic, whyNot } : need));
   return { ...kind, needs, tags: [...(kind.tags ?? []), 'needs-files'] };
 }
 
-const serviceOf = (world: World, name: string): ServiceTarget =>
-  world.services?.get(name) as unknown as ServiceTarget;
+const unused = (service: string): string =>
+  `no node used ${service} through the address that it was given`;
 
-/** The nodes that have opened TCP connections to the service, and those that had only other traffic with it. */
-function usersOf(
-  service: ServiceTarget,
-): Task<{ readonly connected: readonly number[]; readonly others: readonly number[] }> {
-  return until((resume) =>
-    service.users((connected, others = []) => resume({ connected, others })),
-  );
-}
-
-function breakSteps(
-  { name, service, world, victims, params, prng }: Scene,
-  how: BreakOrder['how'],
-): FaultSteps {
-  const order = orderOf(how, params);
-  const open = victims.map((node) => ({ node, breaks: new Breaks(order, prng) }));
-  const startNs = world.nowNs();
-  let ends: (() => void)[] = [];
-  const describe = (node: number, request: string): string => {
-    if (how === 'reset') return `node ${node} got a reset`;
-    if (how !== 'lose-reply') return `a connection of node ${node} was ${disturbances[how].word}`;
-    return `node ${node} lost ${request === '' ? 'a reply' : `the reply to ${request}`}`;
-  };
-  const isInEffect = (): boolean => {
-    if (ends.length === 0) return false;
-    const waitedMs = (world.nowNs() - startNs) / 1e6;
-    const seen = open.flatMap(({ node, breaks }) =>
-      breaks.broken.slice(0, 1).map((request) => describe(node, request)),
-    );
-    steps.isMissed = seen.length === 0;
-    if (!steps.isMissed) steps.evidence = seen.join(', ');
-    else for (const { breaks } of open) breaks.prefersWrites = waitedMs < TRAFFIC_MS / 2;
-    return !steps.isMissed || waitedMs >= TRAFFIC_MS;
-  };
-  const steps: FaultSteps = {
-    evidence: unused(name),
-    *start() {
-      const { connected } = yield* usersOf(service);
-      if (connected.length > 0) steps.evidence = `no node had traffic with ${name} at that time`;
-      ends = open.map(({ node, breaks }) => service.linkOf(node).breakConnections(breaks));
-    },
-    heal() {
-      for (const end of ends.splice(0)) end();
-      return now(undefined);
-    },
-    verify: () => now(isInEffect()),
-  };
-  return steps;
-}
-
-const unused = (name: string): string =>
-  `no node used ${name} through the address that it was given`;
-
-const undialled = (name: string): string =>
-  `link faults affect only TCP connections that a node has opened, and ${name} had only other traffic`;
-
-/** Makes the round trips of the victims' links take so long. The greeting of a server that speaks first takes half of that. */
-function slowSteps(
-  scene: Scene,
-  tripMs: number,
-  set: (link: ServiceLink, isOn: boolean) => void,
-): FaultSteps {
-  const { name, service, victims } = scene;
-  const links = victims.map((node) => service.linkOf(node));
-  const isCut = tripMs === Infinity;
-  const setAll = (isOn: boolean): Task => {
-    for (const link of links) set(link, isOn);
-    return now(undefined);
-  };
-  const limitMs = isCut ? SILENCE_MS : tripMs + 2 * SILENCE_MS;
-  return whenUsed(scene, victims, false, {
-    evidence: `${name} ${isCut ? 'does not respond' : `takes ${tripMs} ms to respond`} through the link of node ${victims.join(', ')}`,
-    start: () => setAll(true),
-    heal: () => setAll(false),
-    *verify() {
-      const times = yield* all(
-        links.map((link) => until<number>((done) => link.roundTrip(limitMs, done))),
-      );
-      if (!isCut && times.includes(Infinity)) throw new Error('the link is silent');
-      return Math.min(...times) >= tripMs / 2;
-    },
-  });
-}
-
-const changed = (service: ServiceTarget, change: ServiceChange): Task =>
-  untilDone((done) => service.change(change, done));
-
-function stopSteps(scene: Scene, change: ServiceChange): FaultSteps {
-  const { name, service, nodes, world, params } = scene;
-  let refusing: { cancel(): void } | undefined;
-  const steps: FaultSteps = whenUsed(scene, nodes, true, {
-    evidence: `${name} does not serve`,
-    restartsService: true,
-    timeoutMs: SERVICE_START_MS,
-    *start() {
-      yield* changed(service, change);
-      const why = change.action === 'kill' ? undefined : service.whyUnmet?.();
-      if (why !== undefined) {
-        steps.isMissed = true;
-        steps.evidence = why;
-      }
-      if (params.refusesAfterMs !== undefined)
-        refusing = world.schedule(Number(params.refusesAfterMs), () => service.refuse?.());
-    },
-    heal() {
-      refusing?.cancel();
-      return changed(service, { action: 'start' });
-    },
-    *verify() {
-      const isServing = yield* until<boolean>((done) => service.isServing(done));
-      return !isServing;
-    },
-  });
-  return steps;
-}
-
-function pauseSteps(scene: Scene): FaultSteps {
-  const { name, service, nodes } = scene;
-  return whenUsed(scene, nodes, true, {
-    evidence: `${name} is paused`,
-    start: () => changed(service, { action: 'pause' }),
-    heal: () => changed(service, { action: 'resume' }),
-    verify: () => until((done) => service.isPaused(done)),
-  });
-}
-
-/** Lets the steps wait for traffic first. A fault tests nothing if none of the nodes that it concerns uses the service. */
-function whenUsed(
-  { name, service, world }: Scene,
-  nodes: readonly number[],
-  isOfServer: boolean,
-  steps: FaultSteps,
-): FaultSteps {
-  const { start } = steps;
-  const deadlineNs = world.nowNs() + TRAFFIC_MS * 1e6;
-  function* awaitUsers(): Task<readonly number[]> {
-    for (;;) {
-      const { connected, others } = yield* usersOf(service);
-      const users = isOfServer ? [...connected, ...others] : connected;
-      if (users.length > 0 || world.nowNs() >= deadlineNs) return users;
-      yield* sleep(world, USERS_POLL_MS);
-    }
-  }
-  steps.start = function* () {
-    const users = yield* awaitUsers();
-    if (!nodes.some((node) => users.includes(node))) {
-      steps.isMissed = true;
-      steps.evidence =
-        users.length === 0 ? unused(name) : `node ${nodes.join(', ')} had no traffic with ${name}`;
-    }
-    yield* start();
-  };
-  return steps;
-}
+const undialled = (service: string): string =>
+  `link faults affect only TCP connections that a node has opened, and ${service} had only other traffic`;

@@ -2,17 +2,24 @@
 
 import type { Task } from '../../base/task.ts';
 import { lacksWrites, successfulWrites } from '../facts/writes-between-faults.ts';
+import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { idsUpTo } from '../interfaces/processes.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
 import { reportsRoles } from '../interfaces/roles.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { isServingMode, probeModes } from '../world/shared/ensemble.ts';
 import type { NemesisContext } from './nemesis-context.ts';
+import type { ProgressWatch } from './reactions.ts';
 
 /** Within this time after its restart, a node may get the next fault although it does not serve yet. */
 const START_NS = 1.5e9;
 
-export function* isRecoveringSlowly(context: NemesisContext, workload: Workload): Task<boolean> {
-  const { plan, world, recorder, progress, faults, nodes } = context;
-  if (progress === undefined) return false;
+export function* isRecoveringSlowly(
+  { plan, world, recorder }: NemesisContext,
+  faults: readonly { readonly kind: FaultKind; readonly record: FaultRecord }[],
+  workload: Workload,
+  progress: ProgressWatch,
+): Task<boolean> {
   const records = faults.map(({ record }) => record);
   const nowNs = world.nowNs();
   const lastWrite = recorder.entries.findLast(successfulWrites(plan, workload));
@@ -20,7 +27,7 @@ export function* isRecoveringSlowly(context: NemesisContext, workload: Workload)
 
   // A node with a role may have started, and only lack a quorum.
   if (reportsRoles(workload.system)) return false;
-  const silent = nodes.filter((node) => {
+  const silent = idsUpTo(plan.cluster.nodes).filter((node) => {
     const last = faults.findLast(
       ({ kind, record }) => !kind.service && record.nodes.includes(node),
     );

@@ -52,7 +52,7 @@ export class Substitutes {
     if (!this.#leftOut.has(kind))
       recorder.add({ process: 'nemesis', type: 'info', f: 'left-out', value: { kind, why } });
     this.#leftOut.add(kind);
-    const substitute = plan.faults.find(({ insteadOf }) => insteadOf === fault.id);
+    const substitute = plan.faults.find(({ start }) => start.insteadOf === fault.id);
     return substitute && (yield* this.choose(substitute));
   }
 
@@ -70,5 +70,5 @@ export class Substitutes {
 }
 
 /** True if the fault runs only in the place of another one of the plan. */
-export const isSubstitute = ({ insteadOf }: PlanFault, { faults }: Plan): boolean =>
-  insteadOf !== undefined && faults.some(({ id }) => id === insteadOf);
+export const isSubstitute = ({ start }: PlanFault, { faults }: Plan): boolean =>
+  start.insteadOf !== undefined && faults.some(({ id }) => id === start.insteadOf);

@@ -6,14 +6,20 @@
  * - After any other exit the node is restarted with a growing delay, unless it crashes in a loop.
  *
  * The last two rules are only for nodes with `crashes`. Other nodes stay down until the faults are healed.
+ *
+ * A scheduled process that exits with code 0 has done its work. It rests until its next run.
  */
 
-import { sleep, type Task } from '../../base/task.ts';
+import type { Prng } from '../../base/prng.ts';
+import { Signal, sleep, type Task } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { CrashPolicy } from '../interfaces/nodes.ts';
+import { type BackgroundProcess, idsUpTo, processOf } from '../interfaces/processes.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
+import type { System } from '../interfaces/system.ts';
 import { CLIENTS, type ServerExit, type World } from '../interfaces/world.ts';
 import { failureOf } from '../interfaces/world-error.ts';
+import type { Plan } from '../plan/plan.ts';
 import { isServingMode, probeMode, probeModes } from '../world/shared/ensemble.ts';
 import type { FaultKinds } from './faults.ts';
 import type { Ledger } from './ledger.ts';
@@ -21,6 +27,8 @@ import type { Ledger } from './ledger.ts';
 const POLL_MS = 100;
 /** A program may listen before it connects. So it has served only after a successful operation, or after listening so long. */
 const SERVING_NS = 2e9;
+/** A background process does not show when it has started, so it gets this long. */
+const STARTING_MS = 10_000;
 /** The delay of a restart doubles with each crash in a row, between these limits. */
 const MIN_DELAY_MS = 100;
 const MAX_DELAY_MS = 10_000;
@@ -37,11 +45,9 @@ export function faultsOfServices(kinds: FaultKinds, isCompose: boolean): readonl
 }
 
 interface Options {
+  readonly plan: Plan;
   readonly world: World;
-  readonly nodes: readonly number[];
-  readonly crashes: CrashPolicy | undefined;
-  /** How long a node that failed its first start waits for the others. They may need it to serve. */
-  readonly othersMs: number;
+  readonly system: System;
   readonly recorder: HistoryRecorder;
   readonly ledger: Ledger;
   /** All faults that have begun. */
@@ -66,11 +72,20 @@ interface Streak {
   withoutFault: number;
 }
 
+/** A scheduled process between two runs. */
+interface Rest {
+  readonly lastRunMs: number;
+  /** Absent if it does not run again. */
+  readonly over?: Signal;
+}
+
 const nodeOf = (place: object): number => Reflect.get(place, 'node') as number;
 
 export class Supervisor {
   /** The nodes that wait for a restart, each with its exit. The ledger holds them down, so that no fault chooses or starts them. */
-  readonly waiting = new Map<number, ServerExit>();
+  readonly #down = new Map<number, ServerExit>();
+  /** Those of them that are meant to be down. */
+  readonly #resting = new Map<number, Rest>();
   /** All exits so far, with what they mean. */
   readonly exits: ServerExit[] = [];
   /** The first exit after which a node, or the process of the clients, is not restarted. */
@@ -80,11 +95,58 @@ export class Supervisor {
   readonly #starts = new Map<number, Start>();
   readonly #streaks = new Map<number, Streak>();
   readonly #restartedNs = new Map<number, number>();
+  /** When each background process last began. */
+  readonly #beganNs = new Map<number, number>();
+  #firstStartNs = 0;
   #haveAllServed = false;
 
   constructor(options: Options) {
     this.#options = options;
-    options.world.on('exit', (exit) => this.exits.push(this.#handle(exit)));
+    options.world.on('exit', (exit) => {
+      const { name, schedule } = this.#processOf(exit.node) ?? {};
+      if (schedule !== undefined && exit.code === 0 && !exit.isCrash) this.#rest(exit, schedule);
+      else this.exits.push(this.#handle(name === undefined ? exit : { ...exit, process: name }));
+    });
+  }
+
+  /** Call it when the world has launched all nodes for the first time. */
+  allLaunched(): void {
+    this.#firstStartNs = this.#options.world.nowNs();
+  }
+
+  /** True while a node waits for its restart after a failed start or a crash. */
+  get isRestarting(): boolean {
+    return this.#down.size > this.#resting.size;
+  }
+
+  /** Returns a task that ends during the next run of a scheduled process, or undefined unless the node waits for such a run. */
+  nextRun(node: number, prng: Prng): Task | undefined {
+    const { over, lastRunMs = 0 } = this.#resting.get(node) ?? {};
+    if (over === undefined) return undefined;
+    const { world } = this.#options;
+    function* wait(begun: Signal): Task {
+      yield* begun.wait();
+      yield* sleep(world, prng.int(0, Math.floor(lastRunMs)));
+    }
+    return wait(over);
+  }
+
+  #processOf(node: number): BackgroundProcess | undefined {
+    const { system, plan } = this.#options;
+    return processOf(system, plan.cluster.nodes, node);
+  }
+
+  #rest(exit: ServerExit, schedule: 'once' | number): void {
+    const { world, spawn } = this.#options;
+    const { node, time } = exit;
+    const lastRunMs = Math.max(0, time - (this.#beganNs.get(node) ?? this.#firstStartNs)) / 1e6;
+    const rest = { lastRunMs, ...(schedule !== 'once' && { over: new Signal() }) };
+    this.#starts.delete(node);
+    this.#streaks.delete(node);
+    this.#resting.set(node, rest);
+    this.#holdDown(exit);
+    if (schedule !== 'once')
+      spawn(this.#restart(sleep(world, Math.max(0, schedule - lastRunMs)), exit));
   }
 
   /** Call it when the first start of all nodes is over. */
@@ -103,7 +165,7 @@ export class Supervisor {
 
   /** True if the node of this injection or probe has exited, at the latest at that time, and has not been restarted. */
   hasEnded(place: object, byNs = Infinity): boolean {
-    const exit = this.waiting.get(nodeOf(place));
+    const exit = this.#down.get(nodeOf(place));
     return exit !== undefined && exit.time <= byNs;
   }
 
@@ -115,10 +177,18 @@ export class Supervisor {
   /** Call it for each start of a node after the first. */
   watch(node: number): void {
     const { world, recorder, outageKinds, spawn } = this.#options;
+    this.#beganNs.set(node, world.nowNs());
     if (outageKinds.length === 0 && !this.#streaks.has(node)) return;
     const start = { timeNs: world.nowNs(), index: recorder.entries.length, hasSucceeded: false };
     this.#starts.set(node, start);
-    spawn(this.#follow(node, start));
+    spawn(this.#processOf(node) ? this.#outlast(node, start) : this.#follow(node, start));
+  }
+
+  *#outlast(node: number, start: Start): Task {
+    yield* sleep(this.#options.world, STARTING_MS);
+    if (this.#starts.get(node) !== start) return;
+    this.#starts.delete(node);
+    this.#streaks.delete(node);
   }
 
   /** Ends when the node has served, has exited, or was started again. */
@@ -158,8 +228,10 @@ export class Supervisor {
 
   /** Decides what follows the exit, and returns the exit with that decision. */
   #handle(exit: ServerExit): ServerExit {
-    const { world, nodes, crashes } = this.#options;
+    const { world, plan, system } = this.#options;
+    const { crashes } = system.nodes;
     const { node } = exit;
+    this.#resting.delete(node);
     const start = this.#starts.get(node);
     this.#starts.delete(node);
     const hasFailedStart = start !== undefined && !this.#hasSucceeded(node, start);
@@ -171,8 +243,10 @@ export class Supervisor {
     if (crashes === undefined || node === CLIENTS) return this.#giveUp(exit);
 
     const permission = crashes === 'allowed' && { isAllowed: true as const };
-    if (!this.#haveAllServed) {
-      if (nodes.length === 1 || this.#restartedNs.has(node)) return this.#giveUp(exit);
+    const isInBackground = this.#processOf(node) !== undefined;
+    if (!this.#haveAllServed && !(isInBackground && permission)) {
+      const mayHaveRaced = plan.cluster.nodes > 1 && !isInBackground;
+      if (!mayHaveRaced || this.#restartedNs.has(node)) return this.#giveUp(exit);
       this.#restartAfter(this.#turnToStartAlone(node), exit);
       return { ...exit, restart: 'alone', ...permission };
     }
@@ -202,20 +276,22 @@ export class Supervisor {
 
   /** Waits until no other node is starting. Nodes that have failed take turns. */
   *#turnToStartAlone(node: number): Task {
-    const { world, nodes, othersMs } = this.#options;
-    const deadlineNs = world.nowNs() + othersMs * 1e6;
+    const { world, plan } = this.#options;
+    const nodes = idsUpTo(plan.cluster.nodes);
+    // The other nodes may need this one to serve.
+    const deadlineNs = world.nowNs() + (plan.final.timeoutMs / 3) * 1e6;
     while (world.nowNs() < deadlineNs) {
       yield* sleep(world, POLL_MS);
-      const [next] = this.waiting.keys();
+      const next = this.#down.keys().find((other) => nodes.includes(other));
       if (next !== node) continue;
-      const others = nodes.filter((other) => !this.waiting.has(other));
+      const others = nodes.filter((other) => !this.#down.has(other));
       const responses = yield* probeModes(world, others);
       if (responses.every(({ mode }) => isServingMode(mode))) return;
     }
   }
 
   #holdDown(exit: ServerExit): void {
-    this.waiting.set(exit.node, exit);
+    this.#down.set(exit.node, exit);
     this.#options.ledger.acquire('', { action: 'kill', node: exit.node });
   }
 
@@ -228,6 +304,7 @@ export class Supervisor {
     const { world, ledger, onStarted } = this.#options;
     const { node } = exit;
     yield* wait;
+    const rest = this.#resting.get(node);
     this.#restartedNs.set(node, world.nowNs());
     // If a fault holds the node down too, its heal starts the node.
     const start = ledger.release('', { action: 'kill', node });
@@ -237,7 +314,11 @@ export class Supervisor {
       yield* failureOf(world.inject(start));
     }
     // The node may have exited again already.
-    if (this.waiting.get(node) === exit) this.waiting.delete(node);
-    if (this.waiting.size === 0) onStarted();
+    if (this.#down.get(node) === exit) {
+      this.#down.delete(node);
+      this.#resting.delete(node);
+    }
+    rest?.over?.fire();
+    if (!this.isRestarting) onStarted();
   }
 }

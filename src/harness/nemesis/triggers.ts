@@ -1,11 +1,9 @@
 /** Lets faults wait for a protocol step of a node, or for the acknowledgement of a write. */
 import { forever, race, sleep, type Task, type Timers, until } from '../../base/task.ts';
-import { ACKNOWLEDGED, type PlanFault } from '../plan/plan.ts';
-
-type When = NonNullable<PlanFault['when']>;
+import { ACKNOWLEDGED, type Trigger } from '../plan/plan-fault.ts';
 
 interface Armed {
-  readonly when: When;
+  readonly when: Trigger;
   /** Triggers that wait for the same step fire in the order of their ranks. */
   readonly rank: number;
   /** True while another fault keeps this one waiting. Steps do not count then. */
@@ -27,7 +25,7 @@ export class Triggers {
   }
 
   /** Returns the node that took the step, or undefined if `withinMs` has passed first. */
-  *wait(when: When, rank: number, isBlocked: () => boolean): Task<number | undefined> {
+  *wait(when: Trigger, rank: number, isBlocked: () => boolean): Task<number | undefined> {
     const trigger: Armed = { when, rank, isBlocked, seen: 0 };
     this.#armed = [...this.#armed, trigger].sort((a, b) => a.rank - b.rank);
     try {

@@ -1,9 +1,14 @@
 /** Verifies from the victim's side that a fault was injected or healed. */
 
-import type { NodeWord } from '../../base/node-word.ts';
 import { all, sleep, type Task } from '../../base/task.ts';
 import { MIN_DELAY_MS } from '../interfaces/fault-kind.ts';
-import { type Expectation, nameOf, placeOf } from '../interfaces/primitives.ts';
+import {
+  type Expectation,
+  isServerOfService,
+  type NodeNames,
+  nameOf,
+  placeOf,
+} from '../interfaces/primitives.ts';
 import type { Probe, ProbeResult, World } from '../interfaces/world.ts';
 
 /** Tolerance for wall clocks, because a reading takes time to arrive. */
@@ -32,8 +37,8 @@ const heldItems = {
   nothing: 'nothing of',
 } as const;
 
-export function describe(expectation: Expectation, word?: NodeWord): string {
-  const place = nameOf(expectation, word);
+export function describe(expectation: Expectation, names?: NodeNames): string {
+  const place = nameOf(expectation, names);
   switch (expectation.probe) {
     case 'delay':
       return `${place} ${expectation.delayMs === 0 ? 'not delayed' : `delayed by ${expectation.delayMs} ms`}`;
@@ -110,6 +115,30 @@ function holds(
   return isNear(expected) || (expectation.probe === 'clock-swing' && isNear(-expected));
 }
 
+/** The same, with the connections that a fault has disturbed, if the probe knows them. */
+export function describeHeld(
+  expectation: Expectation,
+  result: ProbeResult | undefined,
+  names: NodeNames,
+): string {
+  const broken = result?.probe === 'connections' ? (result.broken ?? []) : [];
+  if (expectation.probe !== 'connections' || broken.length === 0)
+    return describe(expectation, names);
+  const texts = broken.map(({ node, request }) =>
+    request === ''
+      ? `a connection of ${names(node)} was ${expectation.word}`
+      : `${names(node)} lost the reply to ${request}`,
+  );
+  return texts.join(', ');
+}
+
+function describeFailure(expectation: Expectation, result: ProbeResult, names: NodeNames): string {
+  const isOfCalls = expectation.probe === 'connections' && isServerOfService(expectation.node);
+  if (isOfCalls && seen(result) === 'undisturbed')
+    return `no node had traffic with ${names(expectation.node)} at that time`;
+  return `${describe(expectation, names)}: seen ${seen(result)}`;
+}
+
 function seen(result: ProbeResult): string {
   switch (result.probe) {
     case 'loss':
@@ -133,7 +162,9 @@ function seen(result: ProbeResult): string {
 }
 
 interface VerifyOptions {
-  readonly word: NodeWord;
+  readonly names: NodeNames;
+  /** Receives the result of the probe by which an expectation holds. */
+  readonly onHold?: (expectation: Expectation, result: ProbeResult) => void;
   /** The expectation need not hold any more. */
   readonly isWaived?: (expectation: Expectation) => boolean;
   /** The expectation cannot hold yet, so the time begins anew. */
@@ -145,7 +176,7 @@ export function* verify(
   world: World,
   expectations: readonly Expectation[],
   timeoutMs: number,
-  { word, isWaived = () => false, isPostponed = () => false }: VerifyOptions,
+  { names, onHold, isWaived = () => false, isPostponed = () => false }: VerifyOptions,
 ): Task<string[]> {
   const readings = new Map<Expectation, Reading>();
   function* check(expectation: Expectation): Task<{ expectation: Expectation; text: string }[]> {
@@ -154,8 +185,10 @@ export function* verify(
     const offsetMs = result.probe === 'clock' ? result.wallOffsetMs : 0;
     const first = readings.get(expectation) ?? { atMs, offsetMs };
     if (Number.isFinite(offsetMs)) readings.set(expectation, first);
-    if (holds(expectation, result, first, atMs)) return [];
-    return [{ expectation, text: `${describe(expectation, word)}: seen ${seen(result)}` }];
+    if (!holds(expectation, result, first, atMs))
+      return [{ expectation, text: describeFailure(expectation, result, names) }];
+    onHold?.(expectation, result);
+    return [];
   }
   let deadlineNs = world.nowNs() + timeoutMs * 1e6;
   let open = expectations;

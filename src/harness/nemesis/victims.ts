@@ -1,79 +1,100 @@
 /** Turns the target of a fault into nodes or clients, at the moment at which it is injected. */
 
-import type { Prng, RandomStreams } from '../../base/prng.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
+import type { Prng } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
-import { type Signal, sleep, type Task } from '../../base/task.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { race, type Signal, sleep, type Task } from '../../base/task.ts';
+import { type Aim, type FaultKind, hasCondition, minNodesOf } from '../interfaces/fault-kind.ts';
+import { sparedNodes } from '../interfaces/node-kinds.ts';
 import { observerOf } from '../interfaces/observer.ts';
 import { primitives } from '../interfaces/primitives.ts';
+import { allNodesOf, idsUpTo, processOf } from '../interfaces/processes.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import type { World } from '../interfaces/world.ts';
-import type { Plan, PlanFault } from '../plan/plan.ts';
+import type { PlanFault } from '../plan/plan.ts';
 import { groupsLedIn, probeModes } from '../world/shared/ensemble.ts';
 import { primitivesOf } from './faults.ts';
-import type { Ledger } from './ledger.ts';
+import type { NemesisContext } from './nemesis-context.ts';
 
 /** How long a fault waits for a node with the role that it targets. */
 const FIND_ROLE_MS = 3000;
 const FIND_RETRY_MS = 200;
+/** How long a fault waits for the next run of a scheduled process. */
+const NEXT_RUN_MS = 10_000;
 
-/** The groups that a victim led, and all nodes that led one of them at that time. */
-export interface Led {
-  readonly groups: readonly string[];
-  readonly leaders: readonly number[];
-}
-
-export interface Chosen {
-  readonly victims: readonly number[];
-  /** Present if the fault targets a leader, and has found one. */
-  readonly led?: Led;
-  /** Present if a test's script has asked for this role, and the victim does not have it. */
-  readonly lackedRole?: string;
-}
-
-interface Cluster {
-  readonly plan: Plan;
-  readonly world: World;
-  readonly system: System;
-  readonly streams: RandomStreams;
-  readonly ledger: Ledger;
-  /** The nodes that take faults. */
-  readonly exposed: readonly number[];
-  /** The script of a test file. */
-  readonly script?: Workload['script'];
-  /** Fires when the workload is over. */
-  readonly over: Signal;
-}
+type Chosen = Pick<Aim, 'victims' | 'led' | 'whyMissed'>;
 
 export class Victims {
-  readonly #cluster: Cluster;
+  /** The nodes that take faults, also those of background processes. */
+  readonly exposed: readonly number[];
+  readonly #context: NemesisContext;
+  readonly #system: System;
+  readonly #script: Workload['script'];
+  readonly #over: Signal;
   /** By node: the other node that its events named last. */
   readonly #partners = new Map<number | undefined, number>();
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
+  /** `over` fires when the workload is over. */
+  constructor(context: NemesisContext, system: System, script: Workload['script'], over: Signal) {
+    const { plan } = context;
+    const spared = sparedNodes(system, plan.cluster.nodes);
+    this.exposed = allNodesOf(system, plan.cluster.nodes).filter((node) => !spared.includes(node));
+    this.#context = context;
+    this.#system = system;
+    this.#script = plan.file === undefined ? undefined : script;
+    this.#over = over;
   }
 
   observe(event: TracedEvent): void {
-    const partner = observerOf(this.#cluster.system, 'events')?.partnerIn(event);
+    const partner = observerOf(this.#system, 'events')?.partnerIn(event);
     if (partner !== undefined) this.#partners.set(event.node, partner);
   }
 
-  *choose({ id, target }: PlanFault, kind: FaultKind, reporter: number | undefined): Task<Chosen> {
-    const { plan, streams, ledger, exposed } = this.#cluster;
+  /** `reporter` is the node whose event has triggered the fault. Throws if there is no victim. */
+  *aim(fault: PlanFault, kind: FaultKind, reporter: number | undefined): Task<Aim> {
+    const { plan, world } = this.#context;
+    const word = nodeWordOf(plan);
+    const chosen = yield* this.#choose(fault, kind, reporter);
+    if (chosen.victims.length === 0 && kind.family !== 'none') {
+      const isOfClients = kind.family === 'client';
+      throw new Error(
+        isOfClients ? 'the plan has no clients' : `no ${word} was left for the fault`,
+      );
+    }
+    const all = idsUpTo(plan.cluster.nodes);
+    const exposed = this.#nodesOf(undefined);
+    const nodes = hasCondition(kind, 'exposed-nodes') && 'pick' in fault.target ? exposed : all;
+    if (nodes.length < Math.min(minNodesOf(kind), all.length))
+      throw new Error(`it needs ${minNodesOf(kind)} ${word}s that take faults`);
+    const aim = { ...chosen, nodes, exposed };
+    return kind.aim === undefined ? aim : yield* kind.aim(aim, world, fault.params);
+  }
+
+  /** The exposed nodes of a background process, or else the serving ones. */
+  #nodesOf(process: string | undefined): readonly number[] {
+    const { nodes } = this.#context.plan.cluster;
+    return this.exposed.filter((node) => processOf(this.#system, nodes, node)?.name === process);
+  }
+
+  *#choose({ id, target }: PlanFault, kind: FaultKind, reporter: number | undefined): Task<Chosen> {
+    const { plan, streams, ledger } = this.#context;
+    const prng = streams.stream(`target/${id}`);
+    if (kind.process !== undefined)
+      return { victims: yield* this.#chooseIn(this.#nodesOf(kind.process), target, prng) };
     if ('nodes' in target) return { victims: target.nodes };
     const { pick } = target;
-    const prng = streams.stream(`target/${id}`);
     if (pick === 'client' || pick === 'clients') {
       const ids = plan.clients.map((client) => client.id);
       return { victims: ids.length === 0 || pick === 'clients' ? ids : [prng.pick(ids)] };
     }
+    // Any process may call a service, and so may be the one whose write has triggered a fault.
+    const isOfAny = kind.service !== undefined || (pick === 'reporter' && reporter !== undefined);
+    const exposed = isOfAny ? this.exposed : this.#nodesOf(undefined);
     if (exposed.length === 0) return { victims: [] };
     const running = exposed.filter((node) => !ledger.isStopped({ node }));
     if (pick === 'all') {
       const isOfMachines = primitivesOf(kind).some((name) => primitives[name].isOfMachine);
-      return { victims: isOfMachines ? exposed : running };
+      return { victims: isOfMachines || kind.service !== undefined ? exposed : running };
     }
     const candidates = running.length === 0 ? exposed : running;
     if (pick === 'leader' || pick === 'follower' || pick === 'primary')
@@ -83,9 +104,26 @@ export class Victims {
     return { victims: [isThere ? wanted : prng.pick(candidates)] };
   }
 
+  /** The ids of a target count within the process. A scheduled process is hit at some moment of its next run. */
+  *#chooseIn(
+    group: readonly number[],
+    target: PlanFault['target'],
+    prng: Prng,
+  ): Task<readonly number[]> {
+    const { world, ledger, supervisor } = this.#context;
+    const running = group.filter((node) => !ledger.isStopped({ node }));
+    let victims: readonly number[];
+    if ('nodes' in target) victims = target.nodes.flatMap((place) => group[place - 1] ?? []);
+    else if (target.pick === 'all') victims = group;
+    else victims = [prng.pick(running.length === 0 ? group : running)];
+    const nextRun = supervisor.nextRun(victims[0] as number, prng);
+    if (nextRun !== undefined) yield* race(nextRun, sleep(world, NEXT_RUN_MS), this.#over.wait());
+    return victims;
+  }
+
   /** A step without a target gets a generated one, which is only a preference. The id `s2.1` is the first step during the second. */
   #namedTarget(id: string): unknown {
-    let steps = this.#cluster.script;
+    let steps = this.#script;
     let target: unknown;
     for (const number of id.slice(1).split('.')) {
       const step = steps?.[Number(number) - 1];
@@ -102,11 +140,13 @@ export class Victims {
     prng: Prng,
     isNamed: boolean,
   ): Task<Chosen> {
-    const { world, over } = this.#cluster;
+    const { plan, world } = this.#context;
+    const word = nodeWordOf(plan);
+    const serving = candidates.filter((node) => node <= plan.cluster.nodes);
     const role = pick === 'primary' ? 'leader' : pick;
     const deadlineNs = world.nowNs() + FIND_ROLE_MS * 1e6;
     for (;;) {
-      const responses = yield* probeModes(world, candidates);
+      const responses = yield* probeModes(world, serving);
       const found = responses.filter(({ mode }) => mode === role);
       if (found.length > 0) {
         const victim = prng.pick(found);
@@ -118,8 +158,10 @@ export class Victims {
       // Where all nodes are equal, none of them will ever lead.
       const isLeaderless = responses.some(({ mode }) => mode === 'equal');
       if (isLeaderless && pick === 'primary') return { victims: candidates.slice(0, 1) };
-      if (isLeaderless || world.nowNs() >= deadlineNs || over.hasFired)
-        return { victims: [prng.pick(candidates)], ...(isNamed && { lackedRole: role }) };
+      if (isLeaderless || world.nowNs() >= deadlineNs || this.#over.hasFired) {
+        const whyMissed = `no ${word} was a ${role}, so it took another ${word}`;
+        return { victims: [prng.pick(candidates)], ...(isNamed && { whyMissed }) };
+      }
       yield* sleep(world, FIND_RETRY_MS);
     }
   }

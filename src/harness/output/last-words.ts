@@ -1,4 +1,5 @@
 /** Finds the reason for the end of a program in its last lines of output. */
+import { reportsFailedChild } from '../support/background-children.ts';
 import { TracebackReader } from './python-traceback.ts';
 
 /** The line of an error. Java and Node.js print its causes below it, and the last of them says most. */
@@ -48,8 +49,14 @@ export function processEnding(code: number | null, signal?: string | null): stri
   return typeof signal === 'string' ? `signal ${signal}` : `exit code ${code}`;
 }
 
+/** The other processes of a node may print so many lines before they are killed. */
+const LINES_AFTER_CHILD = 20;
+
 /** Explains an exit by how the program ended and by its last `count` lines of output. */
 export function exitReason(ending: string, lines: readonly string[], count?: number): ExitReason {
+  const child = lines.slice(-LINES_AFTER_CHILD).findLast(reportsFailedChild);
+  if (ending === processEnding(null, 'SIGKILL') && child !== undefined)
+    return exitReason(child, lines.slice(0, lines.lastIndexOf(child)), count);
   const lastWords = lastWordOf(lines, count);
   return { reason: `${ending}; last words: ${lastWords}`, ending, lastWords };
 }

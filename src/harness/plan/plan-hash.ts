@@ -2,11 +2,37 @@
 import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Plan } from './plan.ts';
+import type { PlanFault } from './plan-fault.ts';
+
+/** The `act` under which the hashed text lists a start on a write. */
+export const SERVICE_WRITE = 'service-write';
 
 export function planHash(plan: Plan): string {
-  // The content of a plan.json has the hash of its plan, whichever version wrote the file.
-  const bare = { ...plan, v: 1, umpireVersion: undefined };
-  return textHash(canonicalJson(bare));
+  const faults = plan.faults.map(hashedFault);
+  return textHash(canonicalJson({ ...plan, faults, v: 1, umpireVersion: undefined }));
+}
+
+/** Stored results and printed seeds name their plans by this text. So it has its own names, which no version of plan.json changes. */
+function hashedFault({ start, end, ...fault }: PlanFault): object {
+  const { on, atMs, ...cue } = start;
+  return {
+    ...fault,
+    ...cue,
+    at: 'operation' in start && atMs === 0 ? undefined : atMs,
+    ...('operation' in start && { operation: undefined, during: start.operation }),
+    ...(on === 'script' && { isScripted: true }),
+    ...(start.on === 'write' && {
+      when: { act: SERVICE_WRITE, nth: 1, withinMs: start.withinMs, write: start.write },
+      withinMs: undefined,
+      write: undefined,
+    }),
+    heal: end.on === 'final' ? 'final' : { after: end.afterMs },
+    ...('endsInCall' in end && { endsInCall: end.endsInCall }),
+    ...(end.on === 'takeover' && { takeoverMs: end.withinMs }),
+    ...(end.on === 'failover' && {
+      failover: { withinMs: end.withinMs, leaderlessMs: end.leaderlessMs },
+    }),
+  };
 }
 
 export function textHash(text: string): string {

@@ -5,7 +5,10 @@
 
 import * as z from 'zod';
 import type { Behaviour, BehaviourStep } from './behaviour.ts';
+import { type FaultTarget, type PlanFault, picks, type Trigger } from './plan-fault.ts';
 import { HEARTBEAT_KEY } from './stored-keys.ts';
+
+export type { FaultTarget, PlanFault };
 
 export const PLAN_VERSION = 1;
 
@@ -46,84 +49,6 @@ export interface PlanClient {
   readonly generated?: GeneratedOperations;
 }
 
-const picks = [
-  'leader',
-  'follower',
-  'any',
-  'all',
-  'client',
-  'clients',
-  'reporter',
-  'partner',
-  'primary',
-] as const;
-
-/**
- * A target: nodes, or a rule that is resolved when the fault is applied. `client` is any one client, `clients` all of them.
- * `reporter` is the node whose event triggered the fault, or any one node if time did. `partner` is the node that the events of
- * the reporter named last, such as its leader. `primary` is a leader, or the first node where all are equal: a setup usually
- * makes that one lead.
- */
-export type FaultTarget =
-  { readonly nodes: readonly number[] } | { readonly pick: (typeof picks)[number] };
-
-export interface PlanFault {
-  readonly id: string;
-  /** Milliseconds after the start of the workload phase. The waits of `servingWithinMs` and `failover` do not count. */
-  readonly at?: number;
-  /** The id of an operation. `at` then counts from the moment at which a client begins it, if the plan has it. */
-  readonly during?: string;
-  /** It begins only when all earlier faults are healed and the system serves again, which may take so long. */
-  readonly servingWithinMs?: number;
-  /**
-   * It is held until another node leads, for at most `withinMs`. If it finds no leader to strike, it is held for
-   * `leaderlessMs`. The time of `heal` counts from then on.
-   */
-  readonly failover?: { readonly withinMs: number; readonly leaderlessMs: number };
-  /**
-   * A protocol event that triggers it: the nth `act` on any or one node. Events count from `at` on, while no other fault
-   * keeps this one waiting. With `withinMs` it strikes at the latest so long after `at`.
-   */
-  readonly when?: {
-    readonly act: string;
-    readonly node?: number;
-    readonly nth: number;
-    readonly withinMs?: number;
-    /** It begins so long after the event. Default: 0. */
-    readonly afterMs?: number;
-    /** For `SERVICE_WRITE`: the kind of write that it waits for, after the name of the service. Default: a rare kind. */
-    readonly write?: string;
-  };
-  /**
-   * If the other nodes get no write through when its time is over, its victim may hold a lease. It is then held until they do. All
-   * faults of a run together wait for at most so long.
-   */
-  readonly takeoverMs?: number;
-  /** Its heal waits a moment for an open call, which then meets the bytes that were held back. */
-  readonly endsInCall?: boolean;
-  /** The id of a fault whose time it gets, if that one is left out because its links have carried nothing. */
-  readonly insteadOf?: string;
-  /** Names the event of `when`, in a branch. The fault waits for no other, and the workload goes on until it is healed. */
-  readonly branch?: string;
-  /** Scripted faults begin and end strictly in the order of their times, and may overlap within a lane. */
-  readonly isScripted?: boolean;
-  /** The time of the plan stands still while it is being applied, and while it is being healed. */
-  readonly stopsClock?: boolean;
-  readonly kind: string;
-  readonly target: FaultTarget;
-  readonly params: Readonly<Record<string, number | string | boolean>>;
-  /** Healed after so many milliseconds, at the latest in the final phase. */
-  readonly heal: { readonly after: number } | 'final';
-}
-
-/** The `act` of a trigger that waits until a client's write has succeeded on a node. */
-export const ACKNOWLEDGED = 'acknowledged';
-/**
- * The `act` of a trigger that waits until a service has carried out a node's write. Its fault is left out if none comes in time. All
- * such triggers of a plan share their `withinMs`.
- */
-export const SERVICE_WRITE = 'service-write';
-
 const loads = ['steady', 'bursts', 'light'] as const;
 
 /** A part of the workload phase. It begins when all earlier faults are healed, and the nodes make progress again. */
@@ -138,6 +63,7 @@ export interface PlanPhase {
 
 /** The nodes, and parameters that only their system reads. */
 export interface ClusterSpec {
+  /** Without the nodes of `Plan.background`. */
   readonly nodes: number;
   /** The system's heartbeat: within a few of them it notices a loss, and its nodes report their clocks. */
   readonly [HEARTBEAT_KEY]: number;
@@ -228,6 +154,8 @@ export interface Plan {
   /** Parameters that the workload needs again at replay (keys, sizes). */
   readonly workloadParams: Readonly<Record<string, number | string>>;
   readonly cluster: ClusterSpec;
+  /** The name of the process of each further node, if the system has processes that serve no requests. */
+  readonly background?: readonly string[];
   readonly knobs: PlanKnobs;
   readonly clients: readonly PlanClient[];
   readonly faults: readonly PlanFault[];
@@ -289,6 +217,56 @@ const perMille = z.number().int().min(0).max(1000);
 const count = z.number().int().positive();
 const scalar = z.union([z.number(), z.string()]);
 
+const anyStart = z.strictObject({
+  atMs: millis,
+  servingWithinMs: millis.optional(),
+  insteadOf: z.string().optional(),
+});
+const hold = z.strictObject({ afterMs: millis, endsInCall: z.boolean().optional() });
+
+const faultSchema = object<PlanFault>({
+  id: z.string(),
+  kind: z.string(),
+  target: z.union([
+    z.strictObject({ nodes: z.array(z.number().int()) }),
+    z.strictObject({ pick: z.enum(picks) }),
+  ]),
+  params: z.record(z.string(), z.union([z.number(), z.string(), z.boolean()])),
+  start: z.discriminatedUnion('on', [
+    anyStart.extend({ on: z.enum(['time', 'script']) }),
+    anyStart.extend({ on: z.literal('operation'), operation: z.string() }),
+    anyStart.extend({
+      on: z.literal('event'),
+      when: object<Trigger>({
+        act: z.string(),
+        node: z.number().int().optional(),
+        nth: count,
+        withinMs: millis.optional(),
+        afterMs: millis.optional(),
+      }),
+      operation: z.string().optional(),
+      branch: z.string().optional(),
+    }),
+    anyStart.extend({ on: z.literal('write'), withinMs: millis, write: z.string().optional() }),
+  ]) as z.ZodType<PlanFault['start']>,
+  end: z.discriminatedUnion('on', [
+    hold.extend({ on: z.literal('time') }),
+    hold.extend({ on: z.literal('takeover'), withinMs: millis }),
+    z.strictObject({
+      on: z.literal('failover'),
+      afterMs: millis,
+      withinMs: millis,
+      leaderlessMs: millis,
+    }),
+    z.strictObject({ on: z.literal('script'), afterMs: millis }),
+    z.strictObject({ on: z.literal('final') }),
+  ]) as z.ZodType<PlanFault['end']>,
+  stopsClock: z.boolean().optional(),
+}).refine(
+  ({ start, end }) => end.on === 'final' || (start.on === 'script') === (end.on === 'script'),
+  'a fault that starts on `script` has to end on `script` or `final`, and no other fault can end on `script`',
+);
+
 const planSchema = object<Plan>({
   v: z.literal(PLAN_VERSION),
   seed: z.string(),
@@ -302,6 +280,7 @@ const planSchema = object<Plan>({
       observers: count.optional(),
     })
     .catchall(z.number()),
+  background: z.array(z.string()).optional(),
   knobs: object<PlanKnobs>({
     sessionTimeoutMs: count,
     operationTimeoutMs: count,
@@ -344,36 +323,7 @@ const planSchema = object<Plan>({
       }).optional(),
     }),
   ),
-  faults: z.array(
-    object<PlanFault>({
-      id: z.string(),
-      at: millis.optional(),
-      during: z.string().optional(),
-      servingWithinMs: millis.optional(),
-      failover: z.strictObject({ withinMs: millis, leaderlessMs: millis }).optional(),
-      when: object<NonNullable<PlanFault['when']>>({
-        act: z.string(),
-        node: z.number().int().optional(),
-        nth: count,
-        withinMs: millis.optional(),
-        afterMs: millis.optional(),
-        write: z.string().optional(),
-      }).optional(),
-      takeoverMs: millis.optional(),
-      endsInCall: z.boolean().optional(),
-      insteadOf: z.string().optional(),
-      branch: z.string().optional(),
-      isScripted: z.boolean().optional(),
-      stopsClock: z.boolean().optional(),
-      kind: z.string(),
-      target: z.union([
-        z.strictObject({ nodes: z.array(z.number().int()) }),
-        z.strictObject({ pick: z.enum(picks) }),
-      ]),
-      params: z.record(z.string(), z.union([z.number(), z.string(), z.boolean()])),
-      heal: z.union([z.literal('final'), z.strictObject({ after: millis })]),
-    }),
-  ),
+  faults: z.array(faultSchema),
   phases: z
     .array(object<PlanPhase>({ at: millis, load: z.enum(loads), silentMs: millis.optional() }))
     .optional(),

@@ -2,7 +2,7 @@
 import type { Property } from '../../base/properties.ts';
 import type { Evidence, SessionRecord, TimedEvent } from '../interfaces/evidence.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
-import type { ServiceEnd } from '../interfaces/used-services.ts';
+import type { ServiceEnd } from '../interfaces/running-service.ts';
 import type { Mode, ServerExit, ServerFiles } from '../interfaces/world.ts';
 import type { MessageTrace } from '../messages/message-trace.ts';
 import type { WireRecording } from '../messages/wire-tap/wire-tap.ts';

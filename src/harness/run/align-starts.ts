@@ -6,8 +6,9 @@
  * the first to connect also waits briefly for the others.
  */
 
-import { race, Signal, sleep, type Task, until } from '../../base/task.ts';
-import type { ServiceProgram } from '../interfaces/service-program.ts';
+import { all, race, Signal, sleep, type Task } from '../../base/task.ts';
+import type { Group } from '../interfaces/group.ts';
+import { linksBetween } from '../nemesis/faults.ts';
 import type { Run } from './run.ts';
 
 /** For each direction. It is far below the timeouts of clients. */
@@ -20,13 +21,18 @@ const POLL_MS = 200;
 
 /** Runs `starting`, which waits for the nodes. They must have been launched just now. */
 export function* withAlignedStarts<T>(run: Run, starting: Task<T>): Task<T> {
-  const { world, nodes } = run;
-  if (nodes.length === 1) return yield* starting;
+  const { world, allNodes, workload } = run;
+  const { services } = world;
+  if (allNodes.length === 1 || services === undefined) return yield* starting;
 
   const started = new Signal();
-  for (const service of world.services?.programs() ?? []) {
-    noteWriters(run, service, started);
-    run.spawn(slowDown(run, service, started));
+  services.watchWrites(({ node, isEmpty }) => {
+    if (!isEmpty && !started.hasFired) run.writersAtStart.add(node);
+    return false;
+  });
+  for (const name of Object.keys(workload.system.uses ?? {})) {
+    const servers = services.get(name).servers?.all();
+    if (servers !== undefined) run.spawn(slowDown(run, services.groupOf(name), servers, started));
   }
   try {
     return yield* starting;
@@ -35,24 +41,25 @@ export function* withAlignedStarts<T>(run: Run, starting: Task<T>): Task<T> {
   }
 }
 
-function noteWriters(run: Run, service: ServiceProgram, started: Signal): void {
-  for (const node of run.nodes) {
-    service.linkOf(node).watchWrites?.(({ isEmpty }) => {
-      if (!isEmpty && !started.hasFired) run.writersAtStart.add(node);
-      return false;
-    });
-  }
-}
-
-function* slowDown({ world, nodes }: Run, service: ServiceProgram, started: Signal): Task {
+function* slowDown(
+  { world, allNodes }: Run,
+  group: Group,
+  servers: readonly number[],
+  started: Signal,
+): Task {
   function* limit(): Task {
-    while ((yield* until<readonly number[]>((done) => service.users(done))).length === 0)
-      yield* sleep(world, POLL_MS);
+    while ((yield* group.users()).connected.length === 0) yield* sleep(world, POLL_MS);
     yield* sleep(world, LENGTH_MS);
   }
-  const endGathering = service.gather?.(GATHER_MS);
-  for (const node of nodes) service.linkOf(node).setDelay(DELAY_MS);
+  const setDelay = (delayMs: number): Task<unknown> =>
+    all(
+      linksBetween(allNodes, servers).map(([from, to]) =>
+        world.inject({ action: 'delay', from, to, delayMs }),
+      ),
+    );
+  const endGathering = group.gather?.(GATHER_MS);
+  yield* setDelay(DELAY_MS);
   yield* race(started.wait(), limit());
   endGathering?.();
-  for (const node of nodes) service.linkOf(node).setDelay(0);
+  yield* setDelay(0);
 }

@@ -22,7 +22,7 @@ export function* healEverything(run: Run): Task {
   run.workloadNs = [run.workloadNs[0], world.nowNs()];
   run.note('phase', 'heal');
   yield* nemesis.healAll();
-  yield* all(nodes.map((node) => restartIfExited(run, node)));
+  yield* all(run.allNodes.map((node) => restartIfExited(run, node)));
 
   run.note('phase', 'settle');
   if (missing !== undefined) yield* nemesis.killLast(missing);

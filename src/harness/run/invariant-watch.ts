@@ -1,7 +1,7 @@
 /** The query of one invariant, and what it has returned so far. */
 
 import { shortened } from '../../base/plain-text.ts';
-import { sleep, type Task, until } from '../../base/task.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { pairLeniently } from '../../checker/pairing.ts';
 import { formatTime } from '../../checker/report.ts';
@@ -14,7 +14,7 @@ import {
   type QueryResult,
   type Row,
 } from '../interfaces/invariant.ts';
-import type { QueryAnswer, RunningService } from '../interfaces/used-services.ts';
+import type { Queries } from '../interfaces/running-service.ts';
 import { checkInvariant, columnTextOf } from '../judge/invariants.ts';
 import { mayStoreData } from '../support/service-files.ts';
 import type { Run } from './run.ts';
@@ -26,8 +26,6 @@ const SAMPLE_CHARACTERS = 1000;
 /** The time of their first appearance is kept for so many rows of a query. */
 const FOLLOWED_ROWS = 1000;
 
-export type Query = NonNullable<RunningService['query']>;
-
 /** Returns nothing where rows must not be stored. */
 function sampleOf(columns: Row, rows: readonly Row[]): { readonly sample?: QueryResult } {
   if (!mayStoreData()) return {};
@@ -37,7 +35,7 @@ function sampleOf(columns: Row, rows: readonly Row[]): { readonly sample?: Query
 
 export class InvariantWatch {
   readonly invariant: Invariant;
-  readonly query: Query;
+  readonly queries: Queries;
   /** The error of the last query, if it failed. */
   error: string | undefined;
   /** The run has recorded a violation, which no later result can undo. */
@@ -56,9 +54,9 @@ export class InvariantWatch {
   #appeared = new Map<string, Appearance>();
   #lastSinceIndex = 0;
 
-  constructor(run: Run, invariant: Invariant, query: Query) {
+  constructor(run: Run, invariant: Invariant, queries: Queries) {
     this.invariant = invariant;
-    this.query = query;
+    this.queries = queries;
     this.#run = run;
   }
 
@@ -71,22 +69,22 @@ export class InvariantWatch {
   *look(): Task<Observation | undefined> {
     const { name, kind, sql } = this.invariant;
     const sinceIndex = this.#run.recorder.entries.length;
-    const answer = yield* until<QueryAnswer>((done) => this.query(sql, done));
-    if ('error' in answer) {
-      this.#noteError(answer.error);
+    let result: QueryResult;
+    try {
+      result = yield* this.queries.run(sql);
+    } catch (error) {
+      this.#noteError(error);
       return undefined;
     }
     this.error = undefined;
-    const { columns, rows } = answer.value;
+    const { columns, rows } = result;
     return {
       invariant: name,
       sinceIndex,
       count: rows.length,
       looks: ++this.#looks,
       ...sampleOf(columns, rows),
-      ...(kind === 'exactly-once'
-        ? this.#match(answer.value)
-        : this.#follow(answer.value, sinceIndex)),
+      ...(kind === 'exactly-once' ? this.#match(result) : this.#follow(result, sinceIndex)),
     };
   }
 

@@ -1,18 +1,17 @@
 /** Runs the queries of a workload's invariants: once before the first operation, regularly under load, and until the system has settled. */
 
 import { counted } from '../../base/counted.ts';
-import { all, race, Signal, sleep, type Task, until } from '../../base/task.ts';
+import { all, race, Signal, sleep, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { duplicatesIn, violationsIn } from '../../checker/findings.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import { GREATEST_KEY, type Invariant, type Observation } from '../interfaces/invariant.ts';
-import type { QueryAnswer } from '../interfaces/used-services.ts';
+import type { Invariant, Observation } from '../interfaces/invariant.ts';
+import type { Queries } from '../interfaces/running-service.ts';
 import { headlineOf } from '../judge/finding-text.ts';
 import { describeRows } from '../judge/invariants.ts';
-import { watchWrites } from '../nemesis/write-watches.ts';
 import { Patience } from './catch-up.ts';
 import type { ExistingData } from './fresh-ids.ts';
-import { EVERY_MS, InvariantWatch, type Query } from './invariant-watch.ts';
+import { EVERY_MS, InvariantWatch } from './invariant-watch.ts';
 import type { Run } from './run.ts';
 import { cannotBegin } from './start-phase.ts';
 import { CERTAIN_MS, pauseAfterMs } from './trial-reads.ts';
@@ -74,29 +73,29 @@ export class Invariants {
 
   #followWrites(): void {
     if (this.#watches.every(({ invariant }) => invariant.kind !== 'always-empty')) return;
-    const { world, nodes } = this.#run;
-    const notice = (): boolean => {
+    const { world } = this.#run;
+    const queried = world.services?.queries();
+    world.services?.watchWrites(({ service }) => {
+      if (queried?.has(service) !== true) return false;
       const written = this.#written;
       this.#written = new Signal();
       // The query must not run inside the delivery of the reply.
       world.schedule(0, () => written.fire());
       return false;
-    };
-    for (const name of world.services?.queries().keys() ?? [])
-      for (const node of nodes) watchWrites(world, name, node, notice);
+    });
   }
 
   /** Call it after `start`. */
   *existingData(): Task<ExistingData> {
     let greatestKey = 0;
-    for (const query of new Set(this.#watches.map((watch) => watch.query))) {
-      const answer = yield* until<QueryAnswer>((done) => query(GREATEST_KEY, done));
-      if ('error' in answer)
-        throw cannotBegin(
-          this.#run,
-          `the existing keys cannot be read: ${messageOf(answer.error)}`,
-        );
-      greatestKey = Math.max(greatestKey, Number(answer.value.rows[0]?.[0]));
+    for (const queries of new Set(this.#watches.map((watch) => watch.queries))) {
+      if (queries.greatestKey === undefined) continue;
+      try {
+        const { rows } = yield* queries.run(queries.greatestKey);
+        greatestKey = Math.max(greatestKey, Number(rows[0]?.[0]));
+      } catch (error) {
+        throw cannotBegin(this.#run, `the existing keys cannot be read: ${messageOf(error)}`);
+      }
     }
     const values = new Set(this.#watches.flatMap((watch) => [...watch.initialValues]));
     return { values, greatestKey };
@@ -209,14 +208,14 @@ export class Invariants {
   }
 }
 
-function queryFor(run: Run, { name, database }: Invariant): Query {
-  const queries = run.world.services?.queries() ?? new Map<string, Query>();
+function queryFor(run: Run, { name, database }: Invariant): Queries {
+  const queries = run.world.services?.queries() ?? new Map<string, Queries>();
   const names = [...queries.keys()];
   const query = queries.get(database ?? (names.length === 1 ? (names[0] as string) : ''));
   if (query !== undefined) return query;
   const advice =
     names.length === 0
-      ? 'the system has no PostgreSQL server. Add one to `uses`, or to its Compose file'
+      ? 'the system has no service that takes queries. Add postgres() or a service with `query` to `uses`, or PostgreSQL to its Compose file'
       : `set its \`database\` to ${names.join(' or ')}`;
   throw cannotBegin(run, `the invariant "${name}" cannot run: ${advice}`);
 }

@@ -45,7 +45,7 @@ export function* visitOldLeaders(
   const freeIds = Array.from({ length: VISITORS_MAX }, (_, index) => firstId + index);
   /** Each has the function that reports its arrival. */
   const visitors = new Map<ClientRunner, () => unknown>();
-  if (reads.length > 0) for (const fault of plan.faults) nemesis.unvisited.add(fault);
+  if (reads.length > 0) nemesis.ends.expectVisits();
   let count = 0;
   const note = (node: number): void => {
     recorder.add({ process: 'nemesis', type: 'info', f: 'old-leader', value: { node } });
@@ -67,7 +67,7 @@ export function* visitOldLeaders(
       startNs: 0,
       firstProcess: recorder.newProcess(),
     });
-    const arrive = (): unknown => isAfterWrite && nemesis.unvisited.delete(fault);
+    const arrive = (): unknown => isAfterWrite && nemesis.ends.visited(fault);
     visitors.set(runner, arrive);
     note(node);
     yield* runner.runOne({ ...op, id: `${op.id}+${count}` });
@@ -87,7 +87,7 @@ export function* visitOldLeaders(
       );
       const hasLed = (node: number): boolean =>
         ledNs === undefined
-          ? fault.failover !== undefined
+          ? fault.end.on === 'failover'
           : withSuccessor.some((group) => (group.get(node) ?? -Infinity) > sinceNs - LED_WITHIN_NS);
       for (const node of nodes.filter((one) => clientNodes.includes(one) && hasLed(one))) {
         if (reads.length > 0) spawn(visit(node, isolation));

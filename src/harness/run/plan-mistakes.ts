@@ -4,6 +4,7 @@ import { assert } from '../../base/assert.ts';
 import { nearest } from '../../base/nearest.ts';
 import { prngStream } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
+import { backgroundOf, nodeCountOf } from '../interfaces/processes.ts';
 import type { Runnable } from '../interfaces/runnable.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload-goals.ts';
@@ -24,8 +25,15 @@ export function checkRunnable(plan: Plan, workload: Runnable): void {
       : plan.behaviour && `No model drives the workload ${workload.name}.`;
   if (mistake !== undefined) throw planMistake('its behaviour', mistake);
   checkSearch(plan, workload);
+  const planned = plan.background?.join(', ') ?? '';
+  const defined = backgroundOf(workload.system).map(({ name }) => name);
+  if (planned !== defined.join(', '))
+    throw planMistake(
+      'its background processes',
+      `It has ${planned || 'none'}, but the system has ${defined.join(', ') || 'none'}.`,
+    );
   const checkNode = (place: string, node: number | undefined): void => {
-    const { nodes } = plan.cluster;
+    const nodes = nodeCountOf(plan);
     if (node === undefined || (node >= 1 && node <= nodes)) return;
     throw planMistake(place, `There is no node ${node}: the nodes are 1 to ${nodes}.`);
   };
@@ -41,14 +49,14 @@ export function checkRunnable(plan: Plan, workload: Runnable): void {
     for (const operation of ops) checkOperation(operation, id, plan, workload);
   }
   const faultKinds = faultKindsOf(workload.system);
-  for (const { id, kind, target, when } of plan.faults) {
+  for (const { id, kind, target, start } of plan.faults) {
     if (!faultKinds.has(kind))
       throw planMistake(
         `fault ${id}`,
         `There is no fault ${JSON.stringify(kind)}.`,
         nearest(kind, [...faultKinds.keys()]),
       );
-    checkNode(`fault ${id}`, when?.node);
+    if (start.on === 'event') checkNode(`fault ${id}`, start.when.node);
     // The targets of a client's fault are clients.
     if (!('nodes' in target) || faultKinds.get(kind)?.family === 'client') continue;
     for (const node of target.nodes) checkNode(`fault ${id}`, node);

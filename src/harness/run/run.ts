@@ -12,6 +12,7 @@ import type { Stall, TimedEvent } from '../interfaces/evidence.ts';
 import { hasOutput } from '../interfaces/machines.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { observerOf, type SessionJournal } from '../interfaces/observer.ts';
+import { allNodesOf, idsUpTo } from '../interfaces/processes.ts';
 import { asWorkload, type Runnable, type Searches } from '../interfaces/runnable.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Remains, World } from '../interfaces/world.ts';
@@ -48,7 +49,10 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   /** See `Preparation.filesFolder`. */
   readonly filesFolder: string | undefined;
   readonly word: NodeWord;
+  /** The serving nodes. */
   readonly nodes: readonly number[];
+  /** With the nodes of background processes. */
+  readonly allNodes: readonly number[];
   readonly recorder: HistoryRecorder;
   readonly journal: SessionJournal | undefined;
   readonly progress: Progress | undefined;
@@ -107,7 +111,8 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
     this.workload = workload;
     this.filesFolder = filesFolder;
     this.word = nodeWordOf(plan);
-    this.nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
+    this.nodes = idsUpTo(plan.cluster.nodes);
+    this.allNodes = allNodesOf(system, plan.cluster.nodes);
     this.clientNodes = nodesTaking('clients', system, plan.cluster.nodes);
     this.recorder = recorder;
     this.journal = observerOf(system, 'sessions')?.journal(() => world.nowNs());
@@ -139,7 +144,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
       this.#broken = reason;
     });
     world.on('disk', (event) => this.note('disk', event));
-    for (const node of this.nodes) this.events.set(node, []);
+    for (const node of this.allNodes) this.events.set(node, []);
     const durableStateAt = this.#durableStates();
     world.on('protocol', (event) => {
       if (this.#sealed !== undefined) return;
@@ -303,7 +308,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
       ...(serviceEnds.length > 0 && { serviceEnds }),
       ...(serviceLogs !== undefined && serviceLogs.size > 0 && { serviceLogs }),
       logRecords,
-      logs: new Map(this.nodes.map((node) => [node, logs.get(node) ?? []])),
+      logs: new Map(this.allNodes.map((node) => [node, logs.get(node) ?? []])),
       ...(this.#output && { output: this.#output.lines() }),
       ...(this.#wholeOutput && { wholeOutput: this.#wholeOutput }),
       problems: this.#problems,

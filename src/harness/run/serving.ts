@@ -3,6 +3,7 @@
 import type { Task } from '../../base/task.ts';
 import { usesLibrary } from '../interfaces/client-driver.ts';
 import { observerOf } from '../interfaces/observer.ts';
+import { nodeNameIn } from '../interfaces/processes.ts';
 import type { ServerExit } from '../interfaces/world.ts';
 import { awaitServing, isServingMode, type Modes, type Serving } from '../world/shared/ensemble.ts';
 import { EarlyEnd, type Run } from './run.ts';
@@ -24,6 +25,8 @@ export function* requireServing(run: Run, phase: Phase, nodes = run.nodes): Task
   const { plan, world, word } = run;
   const { supervisor } = run.nemesis;
   const isHopeless = (): boolean => hopelessExit(run, phase) !== undefined;
+  const hasBackgroundFailed = (): boolean =>
+    phase === 'start' && (supervisor.finalExit?.node ?? 0) > plan.cluster.nodes;
   function* wait(): Task<Serving> {
     for (;;) {
       const sinceNs = world.nowNs();
@@ -34,7 +37,7 @@ export function* requireServing(run: Run, phase: Phase, nodes = run.nodes): Task
     }
   }
   const serving = yield* run.waitFor(`all ${word}s to serve`, wait());
-  if (serving.isServing) return serving.modes;
+  if (serving.isServing && !hasBackgroundFailed()) return serving.modes;
   run.noteUnavailable(phase, ...describeOutage(run, phase, nodes, serving));
   throw new NotServing(serving.modes);
 }
@@ -52,7 +55,7 @@ function describeOutage(
   nodes: readonly number[],
   { modes, seen }: Serving,
 ): string[] {
-  const { plan, word } = run;
+  const { plan } = run;
   const { system } = run.workload;
   // In a test file, "the ensemble" would read as a service that the nodes use.
   const isOfTestFile = usesLibrary(system);
@@ -60,11 +63,11 @@ function describeOutage(
   const exit = hopelessExit(run, phase);
   if (exit?.loopLength !== undefined)
     return [
-      `${word} ${exit.node} did not serve after everything was healed`,
+      `${nodeNameIn(plan, exit.node)} did not serve after everything was healed`,
       ': it crashes in a loop',
     ];
   if (exit !== undefined)
-    return [`${word} ${exit.node} exited during startup`, `: ${describeExit(exit)}`];
+    return [`${nodeNameIn(plan, exit.node)} exited during startup`, `: ${describeExit(exit)}`];
 
   const healed = nodes.length === run.nodes.length ? 'everything' : 'all but one server';
   const start = isOfTestFile ? 'their start' : 'its start';

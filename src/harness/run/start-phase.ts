@@ -39,6 +39,7 @@ export function* startNodes(run: AnyRun): Task {
   );
   // A start may load code, and no client has run yet.
   run.forgetLag();
+  nemesis.supervisor.allLaunched();
   if (error !== undefined) throw cannotBegin(run, `the run cannot begin: ${error}`);
 }
 

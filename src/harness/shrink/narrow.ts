@@ -8,6 +8,7 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import type { FaultRecord, RunResult } from '../interfaces/result.ts';
 import { sceneOf } from '../judge/scene.ts';
 import type { Plan, PlanClient, PlanFault, PlanPhase } from '../plan/plan.ts';
+import { lasting, lengthOf, operationOf, startingAt } from '../plan/plan-fault.ts';
 
 export interface FailedRun {
   readonly result: RunResult;
@@ -57,18 +58,16 @@ export function* narrow(smallest: Smallest): Candidates {
     isSmaller = lists.length > 0 && (yield tryEach(lists));
   }
   const { faults } = smallest.plan;
-  if (faults.some((fault) => holdOf(fault) > LONG_MS))
+  if (faults.some((fault) => lengthOf(fault) > LONG_MS))
     yield SCALES.map((scale) => withFaults(smallest.plan, faults, scale));
 }
 
 /** Which write is rare depends on the whole run. So in a smaller plan, a fault waits for the kind of write that it has followed. */
 export function afterSameWrite(fault: PlanFault, records: readonly FaultRecord[]): PlanFault {
   const write = records.find(({ id }) => id === fault.id)?.afterWrite;
-  if (fault.when === undefined || write === undefined) return fault;
-  return { ...fault, when: { ...fault.when, write } };
+  if (fault.start.on !== 'write' || write === undefined) return fault;
+  return { ...fault, start: { ...fault.start, write } };
 }
-
-const holdOf = ({ heal }: PlanFault): number => (heal === 'final' ? 0 : heal.after);
 
 /** The faults that were applied, in the order of their requests. */
 function performed({ plan, run }: Smallest): Faults {
@@ -94,8 +93,8 @@ function suspects(smallest: Smallest): Faults {
   return performed(smallest).filter(({ id }) => ids.includes(id));
 }
 
-const phaseOf = ({ phases }: Plan, { at = 0 }: PlanFault): PlanPhase | undefined =>
-  phases?.findLast((phase) => phase.at <= at);
+const phaseOf = ({ phases }: Plan, { start }: PlanFault): PlanPhase | undefined =>
+  phases?.findLast((phase) => phase.at <= start.atMs);
 
 /** The faults of each phase: first the phase of the evidence, then the earlier phases from last to first, then the later phases. */
 function suspectedGroups(smallest: Smallest): readonly Faults[] {
@@ -145,12 +144,14 @@ export function withFaults(plan: Plan, chosen: Faults, scale = 1): Plan {
   let oldEndMs = 0;
   let newEndMs = 0;
   const faults = chosen
-    .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
+    .toSorted((one, other) => one.start.atMs - other.start.atMs)
     .map((planned): PlanFault => {
-      const { insteadOf: _, ...fault } = planned;
-      if (fault.during !== undefined) return fault;
-      const { at = 0 } = fault;
-      const holdMs = holdOf(fault) > LONG_MS ? Math.ceil(holdOf(fault) * scale) : holdOf(fault);
+      const { insteadOf: _, ...start } = planned.start;
+      const fault = { ...planned, start };
+      if (operationOf(fault) !== undefined) return fault;
+      const at = start.atMs;
+      const holdMs =
+        lengthOf(fault) > LONG_MS ? Math.ceil(lengthOf(fault) * scale) : lengthOf(fault);
       const phase = phaseOf(plan, fault);
       if (phase !== undefined && phase !== oldPhase) {
         oldPhase = phase;
@@ -160,19 +161,19 @@ export function withFaults(plan: Plan, chosen: Faults, scale = 1): Plan {
         phases.push(movedPhase(phase, newPhaseMs, at - phase.at, scale));
       }
       const startMs = Math.max(newPhaseMs, newEndMs + Math.min(GAP_MS, at - oldEndMs));
-      oldEndMs = Math.max(oldEndMs, at + holdOf(fault));
+      oldEndMs = Math.max(oldEndMs, at + lengthOf(fault));
       newEndMs = Math.max(newEndMs, startMs + holdMs);
-      return { ...fault, at: startMs, heal: fault.heal === 'final' ? 'final' : { after: holdMs } };
+      return lasting(startingAt(fault, startMs), holdMs);
     });
-  const isBound = faults.some(({ during }) => during !== undefined);
+  const isBound = faults.some((fault) => operationOf(fault) !== undefined);
   const timeLimitMs = isBound
     ? plan.knobs.timeLimitMs
     : Math.ceil(Math.max(newEndMs, GAP_MS)) + MARGIN_MS;
-  const waitsMs = faults.map(({ failover, takeoverMs = 0 }) => failover?.withinMs ?? takeoverMs);
+  const waitsMs = faults.map(({ end }) => ('withinMs' in end ? end.withinMs : 0));
   const lengthMs = timeLimitMs + RESERVE_MS + Math.max(0, ...waitsMs);
   const clients = plan.clients.map((client) => withOperationsUntil(client, lengthMs));
   const { omitted: _, owesFailover, ...rest } = plan;
-  const hasFailover = owesFailover === true && faults.some(({ failover }) => failover);
+  const hasFailover = owesFailover === true && faults.some(({ end }) => end.on === 'failover');
   const knobs = { ...plan.knobs, timeLimitMs };
   return {
     ...rest,
@@ -206,18 +207,11 @@ function withOperationsUntil(client: PlanClient, endMs: number): PlanClient {
 /** A race may need several tries. Returns undefined unless the plan has one fault, with a time and an end of its own. */
 export function withThreeTries(plan: Plan): Plan | undefined {
   const [fault, ...others] = plan.faults;
-  if (
-    fault?.at === undefined ||
-    fault.during !== undefined ||
-    fault.heal === 'final' ||
-    others.length > 0
-  )
-    return undefined;
-  const { id, at } = fault;
+  if (fault === undefined || others.length > 0) return undefined;
+  if (operationOf(fault) !== undefined || fault.end.on === 'final') return undefined;
   const later = [1, 2].map((turn) => ({
-    ...fault,
-    id: `${id}.${turn}`,
-    at: at + turn * (holdOf(fault) + MARGIN_MS),
+    ...startingAt(fault, fault.start.atMs + turn * (lengthOf(fault) + MARGIN_MS)),
+    id: `${fault.id}.${turn}`,
   }));
   return withFaults(plan, [fault, ...later]);
 }

@@ -18,13 +18,8 @@ import type { Lockstep } from '../interfaces/runnable.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
 import { hasGeneratedOperations } from '../plan/operations.ts';
-import {
-  ACKNOWLEDGED,
-  type Plan,
-  type PlanClient,
-  type PlanFault,
-  type PlanOperation,
-} from '../plan/plan.ts';
+import type { Plan, PlanClient, PlanFault, PlanOperation } from '../plan/plan.ts';
+import { ACKNOWLEDGED, type FaultEnd, type FaultStart } from '../plan/plan-fault.ts';
 import {
   afterSameWrite,
   type Candidates,
@@ -272,30 +267,39 @@ function asTheyRan(
     faults.filter(({ id }) => id === record.id).map((fault) => ({ fault, record })),
   );
   return ran.map(({ fault: planned, record }, index) => {
-    const {
-      servingWithinMs: _,
-      stopsClock: __,
-      insteadOf: ___,
-      failover,
-      takeoverMs,
-      ...fault
-    } = planned;
-    const { requested, applied = requested, healRequested = applied } = record;
-    if (record.afterWrite !== undefined) {
-      const at = Math.max(0, sinceStartMs(requested) - WRITE_SLACK_MS);
-      return afterSameWrite({ ...fault, at }, records);
-    }
-    // A fault that waits for an acknowledgement gets the one that it got then, or the next.
-    const isAimed = fault.when?.act === ACKNOWLEDGED;
-    const at = Math.max(0, sinceStartMs(requested) - (isAimed ? 1 : 0));
-    if (isAimed) return { ...fault, at, when: { ...fault.when, act: ACKNOWLEDGED, nth: 1 } };
-    if (fault.isScripted === true) {
-      return { ...fault, at, heal: { after: (healRequested - requested) / 1e6 } };
-    }
-    if ((failover ?? takeoverMs) === undefined) return { ...fault, at };
-    if (failover !== undefined && index === ran.length - 1) return { ...fault, at, failover };
-    return { ...fault, at, heal: { after: (healRequested - applied) / 1e6 } };
+    const { servingWithinMs: _, insteadOf: __, ...start } = planned.start;
+    const { stopsClock: ___, ...fault } = planned;
+    const isLast = index === ran.length - 1;
+    const atMs = sinceStartMs(record.requested);
+    const timed = {
+      ...fault,
+      start: startAt(start, atMs),
+      end: endAsItWas(fault.end, record, isLast),
+    };
+    return afterSameWrite(timed, records);
   });
+}
+
+function startAt(start: FaultStart, atMs: number): FaultStart {
+  if (start.on === 'write') return { ...start, atMs: Math.max(0, atMs - WRITE_SLACK_MS) };
+  if (start.on !== 'event' || start.when.act !== ACKNOWLEDGED) return { ...start, atMs };
+  // A fault that waits for an acknowledgement gets the one that it got then, or the next.
+  return { ...start, atMs: Math.max(0, atMs - 1), when: { ...start.when, nth: 1 } };
+}
+
+function endAsItWas(end: FaultEnd, record: FaultRecord, isLast: boolean): FaultEnd {
+  const { requested, applied = requested, healRequested = applied } = record;
+  const afterMs = (healRequested - applied) / 1e6;
+  switch (end.on) {
+    case 'script':
+      return { ...end, afterMs: (healRequested - requested) / 1e6 };
+    case 'failover':
+      return isLast ? end : { on: 'time', afterMs };
+    case 'takeover':
+      return { on: 'time', afterMs, ...(end.endsInCall && { endsInCall: true }) };
+    default:
+      return end;
+  }
 }
 
 function* leaveOutFaults(smallest: Smallest): Candidates {

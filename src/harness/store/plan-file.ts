@@ -19,7 +19,7 @@ import {
 import { followLatest } from './latest-run.ts';
 import { upgradePlan } from './migrations/plan.ts';
 
-const FORMAT: StoredFormat = { name: 'a plan', version: 3, errorCode: 'plan-version' };
+const FORMAT: StoredFormat = { name: 'a plan', version: 4, errorCode: 'plan-version' };
 
 const part = z.object({});
 const SHOWN: StoredFormat = {

@@ -28,7 +28,7 @@ export const patternFault: FaultKind = {
   family: 'own',
   title: 'some servers are killed, and the others are cut into groups',
   needs: ['kill', 'start', 'cut'],
-  tags: ['on-request'],
+  occasion: 'on-request',
   maxHoldMs: 0,
   draw: (_, { nodes }) => ({ target: { pick: nodes === 1 ? 'any' : 'leader' }, params: {} }),
   effect({ victims, params, prng }) {

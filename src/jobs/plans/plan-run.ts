@@ -135,10 +135,11 @@ async function fitFaults(
   world: WorldName,
   context: RunContext,
 ): Promise<{ readonly kinds: FaultKinds; readonly gaps: Gaps; draw(): Plan }> {
-  const { zoo = [], nodes = DEFAULT_NODES } = request;
+  const { zoo = [] } = request;
   // In simulation only the run itself has the known bugs, not the drawing of its plan.
   const engine = await context.testbed.importEngine(world === 'simulation' ? [] : zoo);
   const workload = engine.workloads.get(name) as Workload;
+  const { nodes = workload.system.nodes.count ?? DEFAULT_NODES } = request;
   const kinds = faultKindsOf(workload.system);
   // The workloads of one request may have different systems, each with faults of its own.
   const known = request.nemesis.flatMap((one) => kinds.get(one) ?? []);

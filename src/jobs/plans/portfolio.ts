@@ -124,7 +124,7 @@ function coveragePlan(request: RunRequest, workloads: readonly Workload[], index
       seed,
       workload,
       nemesis: [fault],
-      nodes: nodes ?? Math.max(bestNodes, minNodes),
+      nodes: nodes ?? workload.system.nodes.count ?? Math.max(bestNodes, minNodes),
       world: 'simulation',
     },
     plainScenario,
@@ -169,7 +169,7 @@ export function swarmPlan(
     ({ name, system }) => system.name === next.system.name && scenario.workloads?.includes(name),
   );
   const workload = suited.length === 0 ? next : prng.pick(suited);
-  const nodes = request.nodes ?? prng.pick(scenario.nodes);
+  const nodes = request.nodes ?? workload.system.nodes.count ?? prng.pick(scenario.nodes);
   const kinds = faultKindsOf(workload.system);
   const able = possibleFaults(admittedFaults(scenario, nemesis, workload.system), nodes, kinds);
   return generatePlan(

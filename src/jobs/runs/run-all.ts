@@ -150,7 +150,8 @@ async function* untilAborted<Task>(tasks: Items<Task>, signal: AbortSignal): Asy
 
 function limitMsOf({ knobs, faults, final, phases = [] }: Plan): number {
   const waitsMs = faults.reduce(
-    (sum, { servingWithinMs = 0, failover }) => sum + servingWithinMs + (failover?.withinMs ?? 0),
+    (sum, { start, end }) =>
+      sum + (start.servingWithinMs ?? 0) + (end.on === 'failover' ? end.withinMs : 0),
     final.timeoutMs + (final.quietMs ?? 0) + (phases.length + 1) * (knobs.progressMs ?? 0),
   );
   return Math.min(TIMER_MAX_MS, SPARE_MS + 2 * (knobs.timeLimitMs + waitsMs));

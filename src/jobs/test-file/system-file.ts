@@ -25,6 +25,7 @@ import { worldOfProcesses } from '../plans/other-world.ts';
 import { UsageError } from '../summary/errors.ts';
 import { noteSecretsOfEnvFiles } from './env-secrets.ts';
 import { Preparation } from './preparation.ts';
+import { startContainer } from './service-containers.ts';
 import { importUserFile, typeScriptLauncher, workerModule } from './user-modules.ts';
 
 export interface SystemFile {
@@ -240,6 +241,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
         system: found.system,
         folder,
         nodeCommand: typeScriptLauncher(),
+        startContainer,
         sandbox: await preparation.sandboxFor(found.system, name),
       };
       if (name === 'container')

@@ -154,7 +154,12 @@ export function drawServers(scene: Scene): void {
   const nodes = serverNodes(scene);
   for (const [row, node] of nodes.entries()) {
     const y = layout.servers.top + TITLE_HEIGHT + row * SERVER_HEIGHT;
-    gutterText(scene, `${payload.nodeWord} ${node}`, y + SERVER_HEIGHT / 2);
+    const process = payload.background[node - 1 - payload.nodes + payload.background.length];
+    gutterText(
+      scene,
+      process === undefined ? `${payload.nodeWord} ${node}` : `${node}: ${process}`,
+      y + SERVER_HEIGHT / 2,
+    );
     for (const span of payload.spans) {
       if (span.node === node) drawServerSpan(scene, span, y);
     }

@@ -1,277 +1,284 @@
-/** A database on this host, with its replicas, its standby and its pooler, as one service. A world supplies only the servers, the addresses and the links. */
+/** A service in one run: its servers with their replicas, its standby and its pooler, and the addresses that lead to them. */
 
 import { counted } from '../../base/counted.ts';
-import {
-  now,
-  perform,
-  race,
-  sleep,
-  type Task,
-  type Timers,
-  until,
-  untilDone,
-} from '../../base/task.ts';
-import { messageOf } from '../../base/thrown.ts';
-import type { WriteWatch } from '../../harness/interfaces/breaks.ts';
-import type { Done } from '../../harness/interfaces/primitives.ts';
+import type { Task } from '../../base/task.ts';
+import type { Address, Server as GroupServer } from '../../harness/interfaces/group.ts';
+import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
+import { idsUpTo } from '../../harness/interfaces/processes.ts';
 import type {
-  HostAndPort,
-  MovableAddress,
-  Replicas,
-  ServiceChange,
-  ServiceProgram,
-} from '../../harness/interfaces/service-program.ts';
-import type { ServiceEnd } from '../../harness/interfaces/used-services.ts';
-import type { Description, Login, Replication } from './description.ts';
+  Resume,
+  RunningService,
+  ServerRoles,
+  ServiceEnd,
+  ServiceSite,
+} from '../../harness/interfaces/running-service.ts';
+import { CLIENTS } from '../../harness/interfaces/world.ts';
+import type { ServiceAccess } from './access.ts';
+import { controlsOf, type SimulatedServer } from './controls.ts';
+import { type Description, type Login, loginAt, type Replication, urlOf } from './description.ts';
+import { ElectedRoles } from './elected.ts';
 import { StandbyFailover } from './failover.ts';
-import { operate, ReplicaSet, type Server } from './replica-set.ts';
-
-/** Where the links of the nodes lead. */
-export interface Entrances {
-  readonly write: HostAndPort;
-  /** Absent without replicas. */
-  readonly readOf: ((node: number) => HostAndPort) | undefined;
-  /** The first one is at `write` now. A standby may join the list later. */
-  readonly servers: readonly Server[];
-}
-
-/** The link of a node covers both of its addresses. */
-export interface NodeLinks
-  extends Pick<ServiceProgram, 'linkOf' | 'users' | 'gather' | 'refuse' | 'orphans'> {
-  readAddressOf(node: number): HostAndPort;
-  /** New connections to `write` go to this server. */
-  moveTo(server: HostAndPort): void;
-  /** Ends `refuse`. */
-  accept?(done: Done): void;
-}
-
-export interface ClusterSite extends Timers {
-  /** True if the run has been interrupted. */
-  isOver?(): boolean;
-  /** Returns when the server serves. */
-  addServer(name: string, description: Description): Task<ServiceProgram & Login>;
-  /** The address first leads to the first server. */
-  addAddress(servers: readonly Server[]): Task<MovableAddress>;
-  /** `front` describes the server at `write`. */
-  linkNodes(entrances: Entrances, front: Description): Task<NodeLinks>;
-}
-
-type Hint = Pick<ServiceEnd, 'text' | 'sinceNs'>;
-
-export interface Cluster extends ServiceProgram, Login, Pick<NodeLinks, 'readAddressOf'> {
-  /** It leads to the present primary, without a link or the pooler. */
-  readonly direct: HostAndPort;
-  /** The fact that most likely explains a violation. */
-  hint(): Hint | undefined;
-}
+import { ReplicaSet } from './replica-set.ts';
+import { type Server, startServers, within } from './servers.ts';
 
 const SET_UP_MS = 120_000;
 /** The run goes on without a standby that needs longer. */
 const STANDBY_MS = 60_000;
-const POLL_MS = 200;
+const NOT_FOLLOWING = 'its replicas do not follow the primary. Check its `settings` and its log';
 
-const addressOf = ({ host, port }: HostAndPort): HostAndPort => ({ host, port });
+const idsOf = (servers: readonly Server[]): number[] => servers.map(({ node }) => node);
 
-export function* startCluster(
-  site: ClusterSite,
-  name: string,
-  description: Description,
-): Task<Cluster> {
-  const { replication, pooler } = description;
-  const first: Server = { ...(yield* site.addServer(name, description)), name };
-  const { password } = first;
-  function* addOther(suffix: string | number, own: Description): Task<Server> {
-    const name = `${first.name}-${suffix}`;
-    return { ...(yield* site.addServer(name, { ...own, makePassword: () => password })), name };
+export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
+  readonly servers: ServerRoles;
+  readonly queries: RunningService['queries'];
+  /** Present if Umpire can start a standby for it. */
+  readonly failover: StandbyFailover | undefined;
+  readonly #site: ServiceSite;
+  readonly #description: Description;
+  readonly #password: string | undefined;
+  /** The servers that hold the data. */
+  readonly #peers: Server[];
+  readonly #elected: ElectedRoles;
+  #pooler: Server | undefined;
+  /** Its replicas, or else its standby once a failover has needed one. */
+  #set: ReplicaSet | undefined;
+  /** It leads to the present primary, without a link or the pooler. */
+  #direct: HostAndPort;
+  /** The nodes write through these. Only servers that elect their leader have more than one. */
+  readonly #entrances: Address[] = [];
+  readonly #reads: Address[] = [];
+  /** The writes that a primary has acknowledged between losing its replicas and being replaced. */
+  readonly #lost = { isCounting: false, count: 0, sinceNs: 0 };
+  #wasKilled = false;
+
+  static *start(site: ServiceSite, description: Description): Task<Cluster> {
+    const password = site.group.place.kind === 'real' ? description.makePassword?.() : undefined;
+    const names = idsUpTo(description.servers ?? 1).map((number) => nameOf(site, number));
+    const first = yield* startServers(site, { names, description, password, takesFaults: true });
+    const cluster = new Cluster(site, description, password, first);
+    yield* cluster.#complete();
+    return cluster;
   }
-  // A replica gets its data from the primary.
-  const { prepare: _, keepAliveMs: __, ...empty } = description;
-  const servers = [first];
-  while (servers.length <= (replication?.replicas ?? 0))
-    servers.push(yield* addOther(servers.length + 1, empty));
 
-  const leadNodesTo = (server: HostAndPort): void => {
-    if (pooler === undefined) links.moveTo(server);
-  };
-  const { set, direct, reads, link } = replication?.replicas
-    ? yield* replicate(site, replication, servers, leadNodesTo)
-    : { set: undefined, direct: first, reads: [], link: undefined };
-  const primary = (): Server => set?.primary ?? first;
-
-  let front = description;
-  let write: HostAndPort = direct;
-  if (pooler !== undefined) {
-    front = pooler.describe(addressOf(direct), yield* operate(first, (at) => pooler.loginsOf(at)));
-    const server = yield* addOther('pooler', front);
-    servers.unshift(server);
-    write = server;
-  }
-  const readOf = (node: number): HostAndPort =>
-    addressOf(reads[(node - 1) % reads.length] as HostAndPort);
-  const links: NodeLinks = yield* site.linkNodes(
-    { write: addressOf(write), readOf: set && readOf, servers },
-    front,
-  );
-  const losses = new Losses(links);
-  const accept = (): Task => untilDone((done) => (links.accept ? links.accept(done) : done()));
-
-  let standbys = set;
-  function* addStandby(replication: Replication): Task<ReplicaSet> {
-    yield* operate(first, async (at) => await replication.allowStandby?.(at));
-    const standby = yield* addOther('standby', empty);
-    const own = new ReplicaSet(site, replication, [first, standby], {
-      primary: { moveTo: leadNodesTo },
-      replication: yield* site.addAddress([first, standby]),
-      reads: [],
+  private constructor(
+    site: ServiceSite,
+    description: Description,
+    password: string | undefined,
+    first: readonly Server[],
+  ) {
+    const { query, greatestKeyQuery: greatestKey, replication, image, role } = description;
+    this.#site = site;
+    this.#description = description;
+    this.#password = password;
+    this.#peers = [...first];
+    this.#direct = first[0] as Server;
+    this.#elected = new ElectedRoles(site, first, role);
+    this.queries = query && { run: (text) => this.operate((at) => query(at, text)), greatestKey };
+    this.failover =
+      replication && image === undefined ? this.#failoverWith(replication) : undefined;
+    this.servers = {
+      all: () => [...new Set(idsOf([this.#pooler ?? this.#primary, ...this.#peers]))],
+      peers: () => idsOf(this.#peers),
+      find: (wanted) => this.#find(wanted),
+      recover: (restarted) => this.#recover(restarted),
+    };
+    site.onWrite(({ isEmpty }) => {
+      if (this.#lost.isCounting && !isEmpty) this.#lost.count++;
     });
-    yield* race(own.setUp(), giveUp(site, STANDBY_MS));
-    servers.push(standby);
-    return own;
   }
-  const failover =
-    replication &&
-    new StandbyFailover(
-      {
-        schedule: (delayMs, action) => site.schedule(delayMs, action),
-        *standbys() {
-          standbys ??= yield* addStandby(replication);
-          return standbys;
+
+  /** Adds the replicas, the pooler and the addresses. */
+  *#complete(): Task {
+    const { group, nodes } = this.#site;
+    const { replication, pooler } = this.#description;
+    yield* within(this.#site, SET_UP_MS, this.#elected.settle(), 'none of its servers leads');
+    const fronts = [...this.#peers];
+    if (replication !== undefined && replication.replicas > 0) yield* this.#replicate(replication);
+    if (pooler !== undefined) {
+      const logins = yield* this.#primary.operate((at) => pooler.loginsOf(at));
+      this.#pooler = yield* this.#add('pooler', pooler.describe(this.#direct, logins), false);
+      fronts[0] = this.#pooler;
+    }
+    for (const front of fronts) this.#entrances.push(yield* group.addAddress(front, nodes));
+  }
+
+  *#add(suffix: string | number, description: Description, takesFaults: boolean): Task<Server> {
+    // A replica gets its data from the primary.
+    const { setup: _, ...empty } = description;
+    const request = { names: [nameOf(this.#site, suffix)], password: this.#password, takesFaults };
+    const [server] = yield* startServers(this.#site, { ...request, description: empty });
+    return server as Server;
+  }
+
+  *#replicate(replication: Replication): Task {
+    const { group, nodes } = this.#site;
+    const first = this.#primary;
+    for (const index of idsUpTo(replication.replicas)) {
+      const readers = nodes.filter((node) => this.#readIndexOf(node) === index - 1);
+      this.#peers.push(yield* this.#add(index + 1, this.#description, true));
+      this.#reads.push(yield* group.addAddress(first, readers));
+    }
+    const direct = yield* group.addAddress(first, [CLIENTS]);
+    this.#direct = direct.of(CLIENTS);
+    this.#set = yield* this.#follow(replication, this.#peers, SET_UP_MS, direct);
+  }
+
+  /** Returns when the other servers follow the first. */
+  *#follow(
+    replication: Replication,
+    servers: readonly Server[],
+    limitMs: number,
+    direct?: Address,
+  ): Task<ReplicaSet> {
+    const set = new ReplicaSet(this.#site, replication, servers, {
+      primary: {
+        moveTo: (server) => {
+          direct?.moveTo(server);
+          this.#leadNodesTo(server);
         },
-        leadNodesTo,
-        entrance: () => until((done) => links.users(([node = 1]) => done(links.linkOf(node)))),
+      },
+      replication: yield* this.#site.group.addAddress(this.#primary, idsOf(servers)),
+      reads: this.#reads,
+    });
+    yield* within(this.#site, limitMs, set.setUp(), NOT_FOLLOWING);
+    return set;
+  }
+
+  #failoverWith(replication: Replication): StandbyFailover {
+    const { world } = this.#site;
+    return new StandbyFailover(
+      {
+        schedule: (delayMs, action) => world.schedule(delayMs, action),
+        standbys: () => this.#standbys(replication),
+        leadNodesTo: (server) => this.#leadNodesTo(server),
+        entrance: () => this.#usedEntrance(),
       },
       replication,
     );
-
-  function* change(order: ServiceChange): Task<string | undefined> {
-    try {
-      yield* set?.change(order) ?? untilDone((done) => first.change(order, done));
-      if (order.action === 'start') yield* accept();
-      return undefined;
-    } catch (error) {
-      return messageOf(error);
-    }
-  }
-  const replicas: Replicas | undefined = set && {
-    link,
-    *promote(lagMs, nodes, nowNs) {
-      const done = yield* set.promote(lagMs, losses.during(nodes, nowNs));
-      yield* accept();
-      return done;
-    },
-    rejoin: () => set.rejoin(),
-    roles: () => set.roles(),
-  };
-  return {
-    ...addressOf(write),
-    password,
-    direct: addressOf(direct),
-    replicas,
-    failover,
-    catchUp: () => standbys?.catchUp() ?? now(undefined),
-    linkOf: (node) => ({
-      ...links.linkOf(node),
-      watchWrites: (watch) => losses.watch(node, watch),
-    }),
-    readAddressOf: (node) => links.readAddressOf(node),
-    users: (done) => links.users(done),
-    ...(links.gather && { gather: links.gather }),
-    change: (order, done) => void perform(change(order), done),
-    refuse(): void {
-      primary().refuse?.();
-      if (pooler === undefined) links.refuse?.();
-    },
-    whyUnmet: () => primary().whyUnmet?.(),
-    isServing: (done) => primary().isServing(done),
-    isPaused: (done) => primary().isPaused(done),
-    operate: (run, done) => primary().operate?.(run, done),
-    orphans: () => [links, ...servers].flatMap((one) => one.orphans?.() ?? []),
-    failure: () =>
-      servers.length === 1
-        ? first.failure()
-        : servers.map(failureOf).find((text) => text !== undefined),
-    hint: () =>
-      losses.hint(name, replication?.remedy) ??
-      failover?.hint(name) ??
-      (pooler?.hint === undefined ? undefined : { text: pooler.hint }),
-  };
-}
-
-function failureOf(server: Server): string | undefined {
-  const failure = server.failure();
-  return failure && `its server ${server.name}: ${failure}`;
-}
-
-/** Throws when the replicas have had enough time to start. */
-function* giveUp(site: ClusterSite, limitMs: number): Task {
-  for (let waitedMs = 0; waitedMs < limitMs && site.isOver?.() !== true; waitedMs += POLL_MS)
-    yield* sleep(site, POLL_MS);
-  throw new Error('its replicas do not follow the primary. Check its `settings` and its log');
-}
-
-interface Replicated {
-  readonly set: ReplicaSet;
-  readonly direct: HostAndPort;
-  readonly reads: readonly HostAndPort[];
-  readonly link: Replicas['link'];
-}
-
-function* replicate(
-  site: ClusterSite,
-  replication: Replication,
-  servers: readonly Server[],
-  leadNodesTo: (server: HostAndPort) => void,
-): Task<Replicated> {
-  const primary = yield* site.addAddress(servers);
-  const link = yield* site.addAddress(servers);
-  const reads: MovableAddress[] = [];
-  while (reads.length < replication.replicas) reads.push(yield* site.addAddress(servers));
-  const moveTo = (server: HostAndPort): void => {
-    primary.moveTo(server);
-    leadNodesTo(server);
-  };
-  const addresses = { primary: { moveTo }, replication: link, reads };
-  const set = new ReplicaSet(site, replication, servers, addresses);
-  yield* race(set.setUp(), giveUp(site, SET_UP_MS));
-  return { set, direct: primary, reads, link };
-}
-
-/** Counts the writes that a primary acknowledges between losing its replicas and being replaced. */
-class Losses {
-  readonly #links: NodeLinks;
-  /** A link has only one watch, so the watch of the harness runs inside this one. */
-  readonly #watches = new Map<number, WriteWatch>();
-  #isCounting = false;
-  #count = 0;
-  /** The start of the first failover that has lost a write. */
-  #sinceNs = 0;
-
-  constructor(links: NodeLinks) {
-    this.#links = links;
   }
 
-  watch(node: number, watch: WriteWatch): void {
-    this.#watches.set(node, watch);
-    this.#links.linkOf(node).watchWrites?.((write) => {
-      const isReplyLost = watch(write);
-      if (this.#isCounting && !isReplyLost && !write.isEmpty) this.#count++;
-      return isReplyLost;
-    });
+  *#standbys(replication: Replication): Task<ReplicaSet> {
+    if (this.#set !== undefined) return this.#set;
+    yield* this.#primary.operate(async (at) => await replication.allowStandby?.(at));
+    const standby = yield* this.#add('standby', this.#description, false);
+    this.#set = yield* this.#follow(replication, [this.#primary, standby], STANDBY_MS);
+    this.#peers.push(standby);
+    return this.#set;
   }
 
-  /** Counts until the returned function is called. */
-  during(nodes: readonly number[], nowNs: number): () => void {
-    if (this.#count === 0) this.#sinceNs = nowNs;
-    for (const node of nodes) if (!this.#watches.has(node)) this.watch(node, () => false);
-    this.#isCounting = true;
-    return () => {
-      this.#isCounting = false;
+  *#usedEntrance(): Task<HostAndPort> {
+    const { connected } = yield* this.#site.group.users();
+    return (this.#entrances[0] as Address).of(connected[0] ?? 1);
+  }
+
+  #leadNodesTo(server: GroupServer): void {
+    if (this.#pooler === undefined) this.#entrances[0]?.moveTo(server);
+  }
+
+  #readIndexOf(node: number): number {
+    return (node - 1) % (this.#description.replication?.replicas || 1);
+  }
+
+  get #primary(): Server {
+    return this.#set?.primary ?? (this.#peers[0] as Server);
+  }
+
+  /** It leads to the present primary, without a link or the pooler. */
+  get direct(): Login {
+    return loginAt(this.#direct, this.#password);
+  }
+
+  /** Present if the test has asked for replicas. */
+  get replicas():
+    | (Pick<ReplicaSet, 'roles'> & {
+        promote(lagMs: number, kill: (server: number) => Task): Task<string>;
+      })
+    | undefined {
+    const set = this.#set;
+    const lost = this.#lost;
+    if (set === undefined || this.#reads.length === 0) return undefined;
+    return {
+      roles: () => set.roles(),
+      promote: (lagMs, kill) => {
+        if (lost.count === 0) lost.sinceNs = this.#site.world.nowNs();
+        lost.isCounting = true;
+        return set.promote(lagMs, kill, () => {
+          lost.isCounting = false;
+        });
+      },
     };
   }
 
-  hint(name: string, remedy: string | undefined): Hint | undefined {
-    if (this.#count === 0 || remedy === undefined) return undefined;
-    const text = `lost about ${counted(this.#count, 'acknowledged write')} in a failover, because its replication is asynchronous: the promoted replica had not received them. ${remedy}. If you accept such a loss, use --without ${name}-promote`;
-    return { text, sinceNs: this.#sinceNs };
+  *#find(role: 'leader' | 'follower'): Task<number | undefined> {
+    if (this.#set === undefined) return (yield* this.#elected.find(role))?.node;
+    return (role === 'leader' ? this.#primary : this.#set.following()[0])?.node;
+  }
+
+  /** Without up-to-date replicas, a final read could take a late write for a lost one. */
+  *#recover(restarted: readonly number[]): Task {
+    this.#wasKilled ||= restarted.length > 0;
+    yield* this.#elected.settle();
+    if (this.#set === undefined) return;
+    yield* this.#set.rejoin();
+    yield* this.#set.catchUp();
+  }
+
+  *operate<T>(run: (at: Login) => Promise<T>): Task<T> {
+    const leader = this.#set?.primary ?? (yield* this.#elected.find('leader', 0));
+    if (leader === undefined) throw new Error('none of its servers leads');
+    return yield* leader.operate(run);
+  }
+
+  accessOf(node: number): ServiceAccess {
+    const description = this.#description;
+    const password = this.#password;
+    const all = this.#entrances.map((entrance) => loginAt(entrance.of(node), password));
+    const first = all[0] as Login;
+    const url = urlOf(description, first, all);
+    const read = this.#reads[this.#readIndexOf(node)]?.of(node);
+    const others = this.#peers.slice(1, all.length).map(({ login }) => login);
+    return {
+      url,
+      readUrl: read === undefined ? url : urlOf(description, loginAt(read, password)),
+      host: first.host,
+      port: first.port,
+      password,
+      directUrl: urlOf(description, this.direct, [this.direct, ...others]),
+    };
+  }
+
+  controls(resume: Resume): SimulatedServer {
+    const { url, readUrl, host, port } = this.accessOf(1);
+    const server = (): number => this.#primary.node;
+    return { url, readUrl, host, port, ...controlsOf(this.#site, server, resume) };
+  }
+
+  notes(): ServiceEnd[] {
+    const { orphanNote, durabilityNote } = this.#description;
+    const notes: ServiceEnd[] = [];
+    const obstacle = orphanNote?.(this.#site.group.orphans());
+    if (obstacle !== undefined) notes.push({ state: 'obstacle', text: obstacle });
+    const hint = this.#hint();
+    if (hint !== undefined) notes.push({ state: 'hint', ...hint });
+    if (this.#wasKilled && durabilityNote !== undefined)
+      notes.push({ state: 'premise', text: durabilityNote });
+    return notes;
+  }
+
+  /** The fact that most likely explains a violation. */
+  #hint(): Pick<ServiceEnd, 'text' | 'sinceNs'> | undefined {
+    const { name } = this.#site;
+    const { replication, pooler } = this.#description;
+    const { count, sinceNs } = this.#lost;
+    if (count > 0 && replication?.remedy !== undefined) {
+      const text = `lost about ${counted(count, 'acknowledged write')} in a failover, because its replication is asynchronous: the promoted replica had not received them. ${replication.remedy}. If you accept such a loss, use --without ${name}-promote`;
+      return { text, sinceNs };
+    }
+    return (
+      this.failover?.hint(name) ?? (pooler?.hint === undefined ? undefined : { text: pooler.hint })
+    );
   }
 }
+
+const nameOf = ({ name }: ServiceSite, suffix: string | number): string =>
+  suffix === 1 ? name : `${name}-${suffix}`;

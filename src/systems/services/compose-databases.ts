@@ -6,14 +6,16 @@ import type {
   ComposeDatabase,
   DatabaseContainer,
 } from '../../harness/interfaces/compose-database.ts';
-import type { HostAndPort, Refusals } from '../../harness/interfaces/service-program.ts';
+import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
+import { serviceFault } from '../../harness/nemesis/service-faults.ts';
 import type { ComposeService } from '../../harness/world/container/compose/compose-file.ts';
 import { keepsData } from '../../harness/world/container/compose/host-paths.ts';
 import { askText } from '../../harness/world/real/probes.ts';
 import { commandLineOf, databaseKindOf } from './compose-recognition.ts';
-import type { Login } from './description.ts';
+import { databaseFaultRows } from './database-faults.ts';
+import type { CommandsAt, Errors, Login } from './description.ts';
 import { openScript } from './postgres.ts';
-import { postgresQueries } from './postgres-queries.ts';
+import { GREATEST_KEY_SQL, postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
 import { Session } from './postgres-session.ts';
 import { OPEN } from './redis.ts';
@@ -25,11 +27,16 @@ const POLL_MS = 200;
 const NOT_STARTED = /starting up|closed the connection|ECONN|EPIPE/;
 const REDIS_FILES = ['dump.rdb', 'appendonlydir', 'appendonly.aof'];
 
+function faultsOf(errors: Errors): ComposeDatabase['faults'] {
+  const rows = databaseFaultRows({ errors, standbyFor: 'failover', isInContainer: true });
+  return (name) => Array.from(rows, ([fault, row]) => serviceFault(name, fault, row));
+}
+
 /** A fault does nothing to a server for which `check` rejects. The run then names it as left out, with that reason. */
-function guarded(refusals: Refusals, check: (at: HostAndPort) => Promise<void>): Refusals {
+function guarded(refusals: Errors, check: (at: HostAndPort) => Promise<void>): Errors {
   const entries = Object.entries(refusals).map(([name, commandsAt]) => {
-    const guardedAt: typeof commandsAt = (at, prng) => {
-      const commands = commandsAt(at, prng);
+    const guardedAt: CommandsAt = (at, prng) => {
+      const commands = (commandsAt as CommandsAt)(at, prng);
       const { heal, trial } = commands;
       let isFit = false;
       return {
@@ -75,7 +82,7 @@ function composePostgres(service: ComposeService): ComposeDatabase {
   const refusals = keepsData(service, { isDurable: true }) ? all : withoutRestart;
   return {
     port: Number(port ?? service.environment?.PGPORT ?? 5432),
-    refusals: guarded(refusals, requireSuperuserOfPrimary),
+    faults: faultsOf(guarded(refusals, requireSuperuserOfPrimary)),
     isDurable: true,
     accessTo(container) {
       const select = postgresQueries(() => database);
@@ -90,6 +97,7 @@ function composePostgres(service: ComposeService): ComposeDatabase {
       }
       return {
         loginAt: async (at) => ({ ...at, ...(await readAccount()) }),
+        greatestKeyQuery: GREATEST_KEY_SQL,
         async select(at, sql) {
           deadlineMs ??= performance.now() + START_MS;
           for (;;) {
@@ -150,7 +158,7 @@ async function requireSingleServer(at: Login): Promise<void> {
 function composeRedis(service: ComposeService): ComposeDatabase {
   return {
     port: Number(/--port\s+(\d+)/.exec(commandLineOf(service))?.[1] ?? 6379),
-    refusals: guarded(redisRefusals(), requireSingleServer),
+    faults: faultsOf(guarded(redisRefusals(), requireSingleServer)),
     isDurable: false,
     accessTo: (container) => ({
       async loginAt(at): Promise<Login> {

@@ -1,7 +1,10 @@
 /** A simulated service as a script of `simulate` controls it. */
 
-import type { ServiceChange, ServiceProgram } from '../../harness/interfaces/service-program.ts';
-import type { Resume, ServiceSite } from '../../harness/interfaces/used-services.ts';
+import { sleep, start, type Task } from '../../base/task.ts';
+import { messageOf } from '../../base/thrown.ts';
+import type { Injection } from '../../harness/interfaces/primitives.ts';
+import type { Resume, ServiceSite } from '../../harness/interfaces/running-service.ts';
+import { failureOf } from '../../harness/interfaces/world-error.ts';
 
 /** The result of `sim.use(postgres())`, and the same for `redis` and `service`. */
 export interface SimulatedServer {
@@ -20,35 +23,41 @@ export interface SimulatedServer {
   resume(): Promise<void>;
 }
 
-const POLL_MS = 20;
+type Actions = Omit<SimulatedServer, 'url' | 'readUrl' | 'host' | 'port'>;
 
-export function controlsOf(
-  server: ServiceProgram,
-  urls: Pick<SimulatedServer, 'url' | 'readUrl'>,
-  site: ServiceSite,
-  resume: Resume,
-): SimulatedServer {
-  const awaited = <T>(act: (done: (result?: T) => void) => void): Promise<T | undefined> =>
-    new Promise((done) => site.schedule(0, () => act((result) => resume(() => done(result)))));
-  const change = async (action: ServiceChange['action']): Promise<void> => {
-    await awaited((done) => server.change({ action }, done));
-    server.refuse?.();
-  };
+/** `server` returns the id of the primary. */
+export function controlsOf(site: ServiceSite, server: () => number, resume: Resume): Actions {
+  const { world } = site;
+  const awaited = (task: Task): Promise<void> =>
+    new Promise((done, failed) =>
+      start(task, (outcome) =>
+        resume(() => (outcome.state === 'failed' ? failed(outcome.error) : done())),
+      ),
+    );
+  /** It is no error if the server is in that state already. */
+  function* inject(injection: Injection): Task {
+    yield* sleep(world, 0);
+    yield* failureOf(world.inject(injection));
+  }
+  const kill = (): Task => inject({ action: 'kill', node: server(), refusesAfterMs: 0 });
+  function* losePower(): Task {
+    yield* inject({ action: 'power-loss', node: server() });
+    // The links of a stopped server refuse connections only after a kill.
+    yield* kill();
+  }
+  function* restart(): Task {
+    yield* inject({ action: 'start', node: server() });
+    try {
+      yield* site.awaitServer(server());
+    } catch (cause) {
+      throw new Error(`the service did not start again: ${messageOf(cause)}`, { cause });
+    }
+  }
   return {
-    ...urls,
-    host: server.host,
-    port: server.port,
-    kill: () => change('kill'),
-    losePower: () => change('power-loss'),
-    pause: () => change('pause'),
-    resume: () => change('resume'),
-    async start(): Promise<void> {
-      await change('start');
-      while (!(await awaited<boolean>((done) => server.isServing(done)))) {
-        const failure = server.failure();
-        if (failure !== undefined) throw new Error(`the service did not start again: ${failure}`);
-        await awaited((done) => site.schedule(POLL_MS, done));
-      }
-    },
+    kill: () => awaited(kill()),
+    losePower: () => awaited(losePower()),
+    pause: () => awaited(inject({ action: 'pause', node: server() })),
+    resume: () => awaited(inject({ action: 'resume', node: server() })),
+    start: () => awaited(restart()),
   };
 }

@@ -1,40 +1,77 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
 import { randomBytes } from 'node:crypto';
+import type { Prng } from '../../base/prng.ts';
 import type { Write } from '../../harness/interfaces/breaks.ts';
-import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type {
-  HostAndPort,
   Orphan,
   ReadChunk,
-  Refusals,
-  SteppedProgram,
-} from '../../harness/interfaces/service-program.ts';
+  ServerKind,
+  SteppedServer,
+} from '../../harness/interfaces/group.ts';
+import type { QueryResult } from '../../harness/interfaces/invariant.ts';
+import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
+import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
 import type { MessageText } from '../../harness/messages/message-trace.ts';
-import { describeMessage, narrateAny } from '../../harness/messages/narrator.ts';
+import { describeMessage } from '../../harness/messages/narrator.ts';
 import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
 
+/** The address of one server of a service. */
+export interface ServerAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
 /** A real database has a password. A simulated one needs none, because nothing outside the simulation can reach it. */
-export interface Login extends HostAndPort {
+export interface Login extends ServerAddress {
   readonly password?: string | undefined;
   /** Default: the server's own administrator. */
   readonly user?: string;
 }
 
 /** Receives what the parsers of one connection read. */
-export interface Listener {
+export interface ProtocolListener {
+  /** Adds a request or a reply to the messages in the report. */
   message(text: string, fields?: object): void;
-  /** The server has answered a request that is not certainly a read. Requests of one `kind` differ only in their values. */
+  /**
+   * Call it when the server has answered a request that may have written. Faults then aim at this reply. Requests of one `kind` differ
+   * only in their values. `isEmpty` is true if the request has changed nothing.
+   */
   acknowledged(write: string, kind: string, isEmpty: boolean): void;
-  /** Whether the session keeps locks while it waits for its client. */
+  /** Says whether the session keeps locks while it waits for its client. */
   holds(hasLocks: boolean): void;
 }
+
+/** The commands of a fault that makes a running server respond with errors, or late. They reject if the server does not accept them. */
+export interface ErrorCommands {
+  /**
+   * Begins the fault, and resolves with a few words for the report, such as `has dropped all keys`. A fault without `heal` resolves with
+   * `undefined` if it found nothing to affect, and is then tried again for a moment.
+   */
+  start(): Promise<string | undefined>;
+  /** True if the server has to restart before `start` takes effect. */
+  readonly needsRestart?: true;
+  /** The second step of a fault that needs a session or a commit of the nodes. It is repeated until it resolves with what it has caught. */
+  catch?(): Promise<string | undefined>;
+  /** Ends the fault. */
+  heal?(): Promise<unknown>;
+  /** Verifies a fault that has `heal`. It tries what the fault forbids, and resolves with the server's error if there is one. */
+  trial?(): Promise<string | undefined>;
+}
+
+export type CommandsAt = (server: ServerAddress, random: Prng) => ErrorCommands;
+
+/** The error faults of a server, by their names. */
+export type Errors = Readonly<Partial<Record<string, CommandsAt>>>;
 
 /** So many requests may wait for their replies, or have names. This bounds the memory of a connection. */
 export const MOST_REQUESTS = 10_000;
 
-/** The parser of replies returns if it can no longer match them with their requests. Any reply then counts as a write. */
-export type Protocol = (listener: Listener) => readonly [requests: Parser, replies: Parser];
+/**
+ * Returns two generators for one connection, which parse its requests and its replies. Each yields `{ take: n }` to get the next `n`
+ * bytes, or `{ skip: n }`, or calls `yield* readLine()`. If the parser of replies returns, any later reply counts as a write.
+ */
+export type Protocol = (listener: ProtocolListener) => readonly [requests: Parser, replies: Parser];
 
 /** What a server says about its role. Positions count the bytes of the log of changes. */
 export interface ReplicationStatus {
@@ -81,38 +118,95 @@ export interface Pooler {
   loginsOf(at: Login): Promise<readonly string[]>;
 }
 
-export type Description = Omit<ServiceDescription, 'image'>;
+/** How the servers of a service run, and how Umpire talks to them. */
+export interface ServerOptions {
+  /**
+   * Returns the command that runs a server, as for a node. It must listen on the host and port of `self`, and keep its state in `data`.
+   * `all` has the addresses at which it reaches all `servers`.
+   */
+  program(self: ServerAddress, all: readonly ServerAddress[]): NodeProgram;
+  /** The port in a container and in the simulation. A process on this host gets a free port instead. Default: 8000. */
+  readonly port?: number;
+  /** Returns `url` of `ServiceAccess`. `first` is the first of `all` servers. Default: `http://HOST:PORT`. */
+  url?(first: ServerAddress, all: readonly ServerAddress[]): string;
+  /** The environment variable in which a `command` or `processes` gets that URL, such as `CACHE_URL`. */
+  readonly variable?: string;
+  /** Rejects while the server does not serve. Default: its port has to accept connections. */
+  ping?(server: ServerAddress): Promise<unknown>;
+  /** Runs once, when all servers serve and before the nodes start. Use it to create a schema, or to form a cluster. */
+  setup?(first: ServerAddress, all: readonly ServerAddress[]): Promise<unknown>;
+  /** Reads the traffic of a connection. Reports then show its requests, and faults aim at its writes. */
+  readonly protocol?: Protocol;
+  /** Runs the text of an invariant on the leader, and resolves with its rows. */
+  query?(server: ServerAddress, text: string): Promise<QueryResult>;
+  /** Reads the server's wall clock, in milliseconds since 1970. Without it, only a simulated server gets clock faults. */
+  clock?(server: ServerAddress): Promise<number>;
+  /** The number of servers, up to 9. Default: 1. */
+  readonly servers?: number;
+  /** For several servers that elect a leader. Faults of a server then target the leader, and the run waits for a new one afterwards. */
+  role?(server: ServerAddress): Promise<'leader' | 'follower' | undefined>;
+}
 
-/** Without `ping`, its port has to accept connections. `port` is for where it has an address of its own. */
-export interface ServiceDescription
-  extends Pick<
-    SteppedProgram,
-    'port' | 'program' | 'ping' | 'prepare' | 'dataVersion' | 'openScript'
-  > {
-  readonly image: string | undefined;
+/** What only the built-in databases say. */
+export interface DatabaseDetails {
   /** Present for a real server that can run on the simulated clock. Any other service is simulated as a node is. */
-  readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
+  readonly stepped?: SteppedServer;
   /** Present if the server's settings do not work on the simulated clock. */
   readonly whyNotSimulated?: string | undefined;
-  readonly protocol?: Protocol;
-  readonly refusals?: Refusals;
-  /** The script of `Watchdog` that removes the shared memory of a killed server. */
+  /** The same for a fake clock of a real server. */
+  readonly whyNoFakeClock?: string | undefined;
+  /** See `ServerKind`. */
   readonly removeSharedMemory?: string;
-  /** See `UsedService`. */
-  readonly variable?: string;
-  /** Present if the server takes SQL. It returns the function that runs the queries of one run. */
-  queries?(): (at: Login, sql: string) => Promise<QueryResult>;
+  openScript?(): string;
+  keepAliveMs?(at: Login): Promise<number | undefined>;
+  /** See `Queries`. */
+  readonly greatestKeyQuery?: string;
   /** Makes the password of a real run. */
   makePassword?(): string | undefined;
-  /** How long a connection is idle before the server sends a keep-alive probe. */
-  keepAliveMs?(at: Login): Promise<number | undefined>;
   /** The note of a run at whose end these sessions are in the way of others. */
   orphanNote?(orphans: readonly Orphan[]): string | undefined;
   /** The note of a run that has killed the server, if Umpire has made it more durable than it is by default. */
   readonly durabilityNote?: string | undefined;
   readonly replication?: Replication | undefined;
   readonly pooler?: Pooler | undefined;
-  urlOf(at: Login): string;
+}
+
+export interface Description extends ServerOptions, DatabaseDetails {
+  readonly image?: string | undefined;
+  readonly errors?: Errors;
+}
+
+export function urlOf({ url }: Description, at: Login, all: readonly Login[] = [at]): string {
+  return url?.(at, all) ?? `http://${at.host}:${at.port}`;
+}
+
+/** Adds the password, if the service has one. */
+export function loginAt({ host, port }: HostAndPort, password: string | undefined): Login {
+  return { host, port, ...(password !== undefined && { password }) };
+}
+
+/** What a world needs to run the servers. */
+export function serverKindOf(
+  description: Description,
+  password?: string,
+  takesFaults = true,
+): ServerKind {
+  const { port = 8000, image, program, ping, clock, protocol, keepAliveMs } = description;
+  const { openScript, removeSharedMemory, stepped } = description;
+  const login = (at: HostAndPort): Login => loginAt(at, password);
+  return {
+    port,
+    image,
+    takesFaults,
+    program: (self, all) => program(login(self), all.map(login)),
+    ping: ping && ((at) => ping(login(at))),
+    clock: clock && ((at) => clock(login(at))),
+    reader: protocol && (() => readerOf(protocol)),
+    keepAliveMs: keepAliveMs && ((at) => keepAliveMs(login(at))),
+    openScript,
+    removeSharedMemory,
+    stepped,
+  };
 }
 
 export const randomPassword = (): string => randomBytes(16).toString('hex');
@@ -123,18 +217,12 @@ trap 'stop >/dev/null 2>&1 || :; rm -rf "$copy"' EXIT
 trap exit HUP INT TERM
 cp -R "$(dirname "$0")/data" "$copy/data"`;
 
-/** Undefined for a user's own service. */
-export function steppedOf(description: Description): SteppedProgram | undefined {
-  const { stepped, protocol } = description;
-  return stepped && { ...description, ...stepped, reader: () => readerOf(protocol) };
-}
-
 /** Follows one connection. */
-export function readerOf(protocol: Protocol | undefined): ReadChunk {
+export function readerOf(protocol: Protocol): ReadChunk {
   const texts: MessageText[] = [];
   const writes: Write[] = [];
   let holdsLocks = false;
-  const parsers = protocol?.({
+  const parsers = protocol({
     holds(hasLocks): void {
       holdsLocks = hasLocks;
     },
@@ -149,9 +237,8 @@ export function readerOf(protocol: Protocol | undefined): ReadChunk {
     },
   }).map((parser) => new StreamParser(parser));
   return (bytes, isRequest) => {
-    if (parsers === undefined) texts.push(describeMessage(narrateAny(bytes, isRequest).join()));
-    else parsers[isRequest ? 0 : 1]?.push(bytes);
-    const write = writes.splice(0)[0] ?? (parsers?.[1]?.hasEnded === false ? false : undefined);
+    parsers[isRequest ? 0 : 1]?.push(bytes);
+    const write = writes.splice(0)[0] ?? (parsers[1]?.hasEnded === false ? false : undefined);
     return { texts: texts.splice(0), write, holdsLocks };
   };
 }

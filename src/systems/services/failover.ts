@@ -2,10 +2,11 @@
 
 import { counted } from '../../base/counted.ts';
 import { sleep, type Task, type Timers } from '../../base/task.ts';
-import type { Failover, HostAndPort } from '../../harness/interfaces/service-program.ts';
-import type { ServiceEnd } from '../../harness/interfaces/used-services.ts';
+import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
+import type { ServiceEnd } from '../../harness/interfaces/running-service.ts';
 import type { Replication } from './description.ts';
-import { operate, type ReplicaSet, type Server } from './replica-set.ts';
+import type { ReplicaSet } from './replica-set.ts';
+import type { Server } from './servers.ts';
 
 export interface FailoverSite extends Timers {
   /** The replicas of the test, or else one standby, which starts at the first call. Throws if none can follow the primary. */
@@ -20,7 +21,7 @@ export interface FailoverSite extends Timers {
 const RECONNECT_MS = 3000;
 const POLL_MS = 50;
 
-export class StandbyFailover implements Failover {
+export class StandbyFailover {
   readonly #site: FailoverSite;
   readonly #replication: Replication;
   #set: ReplicaSet | undefined;
@@ -35,22 +36,24 @@ export class StandbyFailover implements Failover {
     this.#replication = replication;
   }
 
+  /** Waits for an up-to-date standby. It throws if the settings of the server allow none. */
   *prepare(): Task {
     const set = yield* this.#site.standbys();
     this.#set = set;
     // This throws before anything has changed, if the server does not accept the command.
-    yield* operate(set.primary, async (at) => await this.#replication.holdWrites?.(at, false));
+    yield* set.primary.operate(async (at) => await this.#replication.holdWrites?.(at, false));
     yield* set.catchUp();
     this.#standby = set.standby();
   }
 
+  /** Returns what it has done, or undefined if no session was affected. */
   *start(nowNs: number): Task<string | undefined> {
     const [set, standby] = [this.#set as ReplicaSet, this.#standby as Server];
     this.#startNs = nowNs;
     if (this.#replication.holdWrites !== undefined) return yield* this.#switchTwice(set, standby);
     // The primary could become a standby only by a restart. Its clients would then reconnect before its address has moved.
     this.#site.leadNodesTo(standby);
-    const ended = yield* operate(set.primary, (at) => this.#replication.endSessions(at));
+    const ended = yield* set.primary.operate((at) => this.#replication.endSessions(at));
     return `has ended ${counted(ended, 'session')}, and its address leads to the standby ${standby.name}`;
   }
 
@@ -62,7 +65,7 @@ export class StandbyFailover implements Failover {
     const { primary } = set;
     const others = yield* this.#sessionsOn(standby);
     yield* set.switchTo(standby);
-    const ended = yield* operate(primary, (at) => this.#replication.endSessions(at));
+    const ended = yield* primary.operate((at) => this.#replication.endSessions(at));
     let moved = 0;
     for (let ms = 0; moved < Math.max(1, ended) && ms < RECONNECT_MS; ms += POLL_MS) {
       yield* sleep(this.#site, POLL_MS);
@@ -73,16 +76,18 @@ export class StandbyFailover implements Failover {
     return `has made ${standby.name} a replica while ${counted(moved, 'session')} used it as the primary`;
   }
 
+  /** Asks the server that the nodes reach whether it is a standby. */
   *isInEffect(): Task<boolean> {
     const { primary } = this.#set as ReplicaSet;
     const switched = this.#replication.holdWrites && this.#standby;
     const { host, port } = switched ?? (yield* this.#site.entrance());
-    const { role } = yield* operate(primary, (at) =>
+    const { role } = yield* primary.operate((at) =>
       this.#replication.statusOf({ ...at, host, port }),
     );
     return role !== 'primary';
   }
 
+  /** Afterwards new sessions reach the primary. */
   *heal(): Task {
     const standby = this.#standby;
     if (standby === undefined) return;
@@ -98,6 +103,6 @@ export class StandbyFailover implements Failover {
   }
 
   #sessionsOn(server: Server): Task<number> {
-    return operate(server, (at) => this.#replication.countSessions(at));
+    return server.operate((at) => this.#replication.countSessions(at));
   }
 }

@@ -4,16 +4,16 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { clusterFor } from '../../harness/interfaces/planner.ts';
+import { Signal, type Task } from '../../base/task.ts';
+import type { ServiceSite } from '../../harness/interfaces/running-service.ts';
 import type { ProgramStart, Sandbox } from '../../harness/interfaces/sandbox.ts';
-import type { ServiceRun } from '../../harness/interfaces/used-services.ts';
-import { MessageRecorder } from '../../harness/messages/message-trace.ts';
 import { Watchdog } from '../../harness/support/watchdog.ts';
 import { stepperTools } from '../../harness/world/stepped/stepper-tools.ts';
-import type { ServiceDescription } from './description.ts';
+import { Cluster } from './cluster.ts';
+import { type Description, urlOf } from './description.ts';
+import { startLoneServices } from './lone-services.ts';
 import { traced } from './observed-reads.ts';
 import { dumpOf } from './postgres-dump.ts';
-import { startService } from './real-service.ts';
 
 /** The temporary server on which `migrate` runs. User and database are `postgres`. */
 export interface MigrationTarget {
@@ -25,7 +25,7 @@ export interface MigrationTarget {
 
 export interface MigrationRun {
   /** That of an empty server. */
-  readonly description: ServiceDescription;
+  readonly description: Description;
   readonly sandbox: Sandbox;
   /** An empty temporary folder. */
   readonly folder: string;
@@ -90,47 +90,35 @@ export async function runMigration(migration: MigrationRun): Promise<string> {
     const timed = [...clock, ...command];
     return isObserved ? traced(join(folder, name, 'log'), timed) : timed;
   };
-  const program: ServiceDescription['program'] = (at) => {
-    const plain = description.program(at);
+  const program: Description['program'] = (at, all) => {
+    const plain = description.program(at, all);
     return { ...plain, command: wrapped(TRACES.server, plain.command) };
   };
-  let isInterrupted = false;
-  const interrupt = (): void => {
-    isInterrupted = true;
-  };
-  const run: ServiceRun = {
-    name: 'migration',
-    seed: '0',
-    cluster: clusterFor({}, 0),
-    recorder: new MessageRecorder(),
-    sandbox,
-    noteNetwork: migration.noteNetwork,
-    print(): void {},
-    nowUs: () => 0,
-    isOver: () => isInterrupted,
-  };
+  const interrupt = new Signal();
+  const onInterrupt = (): void => interrupt.fire();
   const isOnHost = description.image === undefined;
-  for (const signal of INTERRUPTS) process.on(signal, interrupt);
-  const server = await startService(
-    isOnHost ? { ...description, program } : description,
-    '127.0.0.1',
-    run,
+  const start = (site: ServiceSite): Task<Cluster> =>
+    Cluster.start(site, isOnHost ? { ...description, program } : description);
+  for (const signal of INTERRUPTS) process.on(signal, onInterrupt);
+  const { services } = await startLoneServices(
+    { migration: { start } },
+    { sandbox, interrupt },
   ).finally(() => {
-    for (const signal of INTERRUPTS) process.off(signal, interrupt);
+    for (const signal of INTERRUPTS) process.off(signal, onInterrupt);
   });
   try {
-    if (isInterrupted) throw new Error('It was interrupted.');
+    const server = (services.get('migration') as Cluster).direct;
     const { host, port, password = '' } = server;
     if (!isOnHost) await sandbox.open({ host, port });
-    const start = migration.startOf({ url: description.urlOf(server), host, port, password });
+    const own = migration.startOf({ url: urlOf(description, server), host, port, password });
     resetClock();
-    await runCommand(
-      sandbox.enclose({ ...start, command: wrapped(TRACES.command, start.command) }),
-    );
+    await runCommand(sandbox.enclose({ ...own, command: wrapped(TRACES.command, own.command) }));
     const dump = await dumpOf(server);
     if (HAS_EFFECT.test(dump)) return dump;
     throw new Error('It created nothing. It has to use the server of DATABASE_URL or `url`.');
   } finally {
-    await server.stop?.();
+    await services.stop();
+    for (const { state, text } of services.ends())
+      if (state === 'obstacle') migration.noteNetwork(text);
   }
 }

@@ -1,9 +1,9 @@
 /** PgBouncer as the pooler in front of PostgreSQL. */
 
-import { type Orphan, PRELOAD } from '../../harness/interfaces/service-program.ts';
+import { type Orphan, PRELOAD } from '../../harness/interfaces/group.ts';
+import type { Rule } from '../../harness/support/arguments.ts';
 import { installAdvice } from '../../harness/support/install-advice.ts';
-import type { Rule } from '../../harness/world/programs/script-arguments.ts';
-import type { Description, Login, Pooler } from './description.ts';
+import type { Login, Pooler } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { inSession, Session } from './postgres-session.ts';
 import { SETTINGS } from './service.ts';
@@ -41,7 +41,7 @@ export function pooledOrphanNoteOf(orphans: readonly Orphan[]): string | undefin
   return 'still keeps the locks of a node that lost its power. By default PgBouncer notices a dead client only after two hours. Set tcp_keepidle: 10 in `pooler` of postgres(), and in production';
 }
 
-export function pgbouncer(option: PoolerOption, { urlOf }: Pick<Description, 'urlOf'>): Pooler {
+export function pgbouncer(option: PoolerOption): Pooler {
   const settings = typeof option === 'string' ? { pool_mode: option } : option;
   const { pool_mode: mode = 'session', tcp_keepidle: idleS } = settings;
   return {
@@ -59,7 +59,6 @@ export function pgbouncer(option: PoolerOption, { urlOf }: Pick<Description, 'ur
     describe: (primary, logins) => ({
       port: 6432,
       protocol: postgresProtocol,
-      urlOf,
       keepAliveMs: async () => 1000 * (Number(idleS) || KEEP_ALIVE_S),
       stepped: { versionScript: `${FIND}\npgbouncer --version | head -1`, stopSignal: 'SIGTERM' },
       program({ host, port, password }: Login) {

@@ -13,7 +13,7 @@ import { HarnessError } from '../../harness/support/harness-error.ts';
 import { inheritedVariables } from '../../harness/support/node-variables.ts';
 import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
 import { blockedNote, openNote } from '../../harness/world/shared/network-notes.ts';
-import type { ServiceDescription } from './description.ts';
+import type { Description } from './description.ts';
 import { cachedResult, cacheResult, type MigrationResult } from './migration-cache.ts';
 import { listedStates, observedStates } from './migration-inputs.ts';
 import { type MigrationTarget, runMigration } from './migration-run.ts';
@@ -28,7 +28,7 @@ export interface MigrationTask {
   readonly inputs: readonly string[] | undefined;
   readonly place: PreparationPlace;
   /** That of an empty server. */
-  readonly description: ServiceDescription;
+  readonly description: Description;
 }
 
 /** The real time is an input too. A migration may create this month's partition, or a token that expires. */
@@ -73,7 +73,7 @@ function startOf({ migration, place }: MigrationTask, target: MigrationTarget): 
   };
 }
 
-const versionOf = ({ image, stepped }: ServiceDescription): string =>
+const versionOf = ({ image, stepped }: Description): string =>
   image ?? spawnSync('sh', ['-c', stepped?.versionScript ?? ''], { encoding: 'utf8' }).stdout;
 
 /** Everything but files on which the result depends. */
@@ -83,7 +83,7 @@ function keyOf(task: MigrationTask, { whyOpen, allowed }: PreparationSandbox): r
   const variables = Object.entries(env).filter(([name]) => name !== TRANSLATIONS);
   const code = typeof migration === 'function' ? `${migration}` : migration;
   // The command of the server has its settings.
-  const server = [versionOf(description), description.program({ host: '', port: 0 })];
+  const server = [versionOf(description), description.program({ host: '', port: 0 }, [])];
   const parts = [
     place.name,
     place.isSimulated,

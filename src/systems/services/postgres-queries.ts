@@ -1,5 +1,5 @@
 /** Runs the queries of invariants in one read-only session, which is opened again after a fault has ended it. */
-import { GREATEST_KEY, type QueryResult } from '../../harness/interfaces/invariant.ts';
+import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type { Login } from './description.ts';
 import { Session, textOf } from './postgres-session.ts';
 
@@ -7,7 +7,7 @@ import { Session, textOf } from './postgres-session.ts';
 const SETTINGS = `SET default_transaction_read_only = on; SET statement_timeout = 0; SET lock_timeout = '1s'`;
 
 /** It reads each integer column that has a unique index of its own. `query_to_xml` is the only way to run generated SQL within one SELECT. */
-const GREATEST_KEY_SQL = `SELECT coalesce(max(substring(query_to_xml(
+export const GREATEST_KEY_SQL = `SELECT coalesce(max(substring(query_to_xml(
     format('SELECT max(%I) AS key FROM %s WHERE %1$I < 1000000000', attname, indrelid::regclass), false, true, ''
   )::text FROM '<key>(\\d+)')::int), 0)
   FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0] JOIN pg_class ON pg_class.oid = indrelid
@@ -32,8 +32,7 @@ export function postgresQueries(
     return fresh;
   }
   return (at, sql) => {
-    const text = sql === GREATEST_KEY ? GREATEST_KEY_SQL : sql;
-    const result = previous.then(async () => await (await opened(at)).select(text));
+    const result = previous.then(async () => await (await opened(at)).select(sql));
     // The caller gets the error. The next query only waits for its turn.
     previous = result.catch(() => {});
     return result;

@@ -1,12 +1,8 @@
 /** The commands that make a living PostgreSQL server answer with errors, or late. */
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
-import type {
-  CommandsAt,
-  HostAndPort,
-  RefusalCommands,
-  Refusals,
-} from '../../harness/interfaces/service-program.ts';
+import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
+import type { CommandsAt, ErrorCommands, Errors } from './description.ts';
 import { OWN_NAME } from './postgres-protocol.ts';
 import { REQUIRE_HOT_STANDBY } from './postgres-replication.ts';
 import { inSession, OTHERS, runStatements, Session, textOf } from './postgres-session.ts';
@@ -55,7 +51,7 @@ const SIGNAL_STANDBY = `DO $$ BEGIN
 END $$`;
 
 /** `database` returns the name of the one that the nodes use. */
-export function postgresRefusals(database: () => string): Refusals {
+export function postgresRefusals(database: () => string): Errors {
   /** Resolves with the number of rows of the last statement. */
   const run = async (at: HostAndPort, ...statements: readonly string[]): Promise<number> =>
     (await runStatements(at, database(), ...statements)).rowCount;
@@ -91,7 +87,7 @@ export function postgresRefusals(database: () => string): Refusals {
 }
 
 /** A commit that waits for a synchronous standby keeps its locks, and its rows stay invisible. No such standby exists. */
-function stallingCommits(at: HostAndPort, database: string): RefusalCommands {
+function stallingCommits(at: HostAndPort, database: string): ErrorCommands {
   let isHealed = false;
   let releasing: Promise<unknown> | undefined;
   const alterSystem = async (change: string): Promise<undefined> => {
@@ -129,7 +125,7 @@ function stallingCommits(at: HostAndPort, database: string): RefusalCommands {
 }
 
 /** A pool that has its connections would notice nothing, so the sessions of the nodes are ended. */
-function takingAllSessions(at: HostAndPort, database: string): RefusalCommands {
+function takingAllSessions(at: HostAndPort, database: string): ErrorCommands {
   const held: Session[] = [];
   let isHealed = false;
   /** Resolves with the server's error, if it has no place left. */

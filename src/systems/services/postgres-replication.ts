@@ -1,5 +1,5 @@
 /** Streaming replication of PostgreSQL: the commands that change the role of a server, and the script that copies the primary. */
-import { PRELOAD } from '../../harness/interfaces/service-program.ts';
+import { PRELOAD } from '../../harness/interfaces/group.ts';
 import type { Login, Replication, ReplicationStatus } from './description.ts';
 import { inSession, OTHERS, runStatements } from './postgres-session.ts';
 

@@ -2,19 +2,28 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { type Orphan, PRELOAD } from '../../harness/interfaces/service-program.ts';
+import type { ServiceFault } from '../../harness/define/checked-names.ts';
+import { type Orphan, PRELOAD } from '../../harness/interfaces/group.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import { checkOptionsBy, type Rule } from '../../harness/support/arguments.ts';
 import { installAdvice } from '../../harness/support/install-advice.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
-import { checkOptionsBy, type Rule } from '../../harness/world/programs/script-arguments.ts';
+import type { ServiceAccess } from './access.ts';
 import type { SimulatedServer } from './controls.ts';
-import { COPY_DATA, type Login, randomPassword, type ServiceDescription } from './description.ts';
+import {
+  COPY_DATA,
+  type CommandsAt,
+  type DatabaseDetails,
+  type Login,
+  randomPassword,
+  type ServerOptions,
+} from './description.ts';
 import { POOLER, type PoolerOption, pgbouncer, pooledOrphanNoteOf } from './pgbouncer.ts';
 import { type Migration, migratedDump } from './postgres-migration.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
-import { postgresQueries } from './postgres-queries.ts';
+import { GREATEST_KEY_SQL, postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
 import {
   CLONE,
@@ -26,10 +35,11 @@ import { runScript } from './postgres-script.ts';
 import { inSession } from './postgres-session.ts';
 import {
   type CommonServiceOptions,
+  commonOptionsOf,
   DATABASE_RULES,
-  describedService,
+  DETAILS,
   SETTINGS,
-  type ServiceAccess,
+  service,
   TEXT,
 } from './service.ts';
 
@@ -118,6 +128,12 @@ async function loadMigrated(at: Login, dump: string | undefined): Promise<void> 
 const askKeepAliveMs = (at: Login, database: string): Promise<number> =>
   inSession(at, database, async (session) => {
     await session.query('SHOW tcp_keepalives_idle');
+    return 1000 * Number(session.value);
+  });
+
+const askClockMs = (at: Login): Promise<number> =>
+  inSession(at, 'postgres', async (session) => {
+    await session.query('SELECT extract(epoch FROM clock_timestamp())');
     return 1000 * Number(session.value);
   });
 
@@ -219,28 +235,31 @@ export function postgres(
   let database = 'postgres';
   let migrated: { readonly dump: string; readonly version: string } | undefined;
   const { stall, ...refusals } = postgresRefusals(() => database);
-  const empty: Omit<ServiceDescription, 'image'> = {
-    port: 5432,
-    protocol: postgresProtocol,
-    variable: 'DATABASE_URL',
-    queries: () => postgresQueries(() => database),
+  const queriesOf = new WeakMap<Login, ReturnType<typeof postgresQueries>>();
+  const details: DatabaseDetails = {
     makePassword: randomPassword,
     removeSharedMemory: REMOVE_SHARED_MEMORY,
     keepAliveMs: (at) => askKeepAliveMs(at, database),
+    greatestKeyQuery: GREATEST_KEY_SQL,
+    openScript: () => openScript(database),
     orphanNote: (orphans) =>
       pooler
         ? pooledOrphanNoteOf(orphans)
         : orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
-    refusals: {
-      ...refusals,
-      // This fault needs the setting for itself.
-      ...(!(hasReplicas && 'synchronous_standby_names' in settings) && { stall }),
-    },
     stepped: {
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
       installScript: installScript(mayReplicate),
       stopSignal: 'SIGINT',
+      dataVersion: () => migrated?.version,
     },
+  };
+  const empty: ServerOptions = {
+    port: 5432,
+    protocol: postgresProtocol,
+    variable: 'DATABASE_URL',
+    query: (at, sql) =>
+      queriesOf.getOrInsertComputed(at, () => postgresQueries(() => database))(at, sql),
+    clock: askClockMs,
     program: ({ host, port, password = '' }: Login) => ({
       command: ['sh', '-c', startScript(mayReplicate), 'sh', ...flags, '-h', host, '-p', `${port}`],
       environment: {
@@ -249,17 +268,27 @@ export function postgres(
       },
       ...(image === undefined ? { refusesRoot: true } : { user: 'postgres' }),
     }),
-    urlOf: ({ host, port, password }) =>
+    url: ({ host, port, password }: Login) =>
       `postgres://postgres${password ? `:${password}` : ''}@${host}:${port}/${encodeURIComponent(database)}`,
-    openScript: () => openScript(database),
     ping: (at) => runScript(at, ''),
   };
-  const described = describedService(options, {
+  const ofDatabase = {
+    [DETAILS]: {
+      ...details,
+      replication: postgresReplication(replicas, isSynchronous(settings)),
+      pooler: pooler && pgbouncer(pooler),
+    },
+  };
+  const described = service({
     ...empty,
-    replication: postgresReplication(replicas, isSynchronous(settings)),
-    pooler: pooler && pgbouncer(pooler, empty),
-    dataVersion: () => migrated?.version,
-    async prepare(at: Login) {
+    ...ofDatabase,
+    ...commonOptionsOf(options),
+    errors: {
+      ...refusals,
+      // This fault needs the setting for itself.
+      ...(!(hasReplicas && 'synchronous_standby_names' in settings) && { stall }),
+    } as Record<ServiceFault, CommandsAt>,
+    async setup(at: Login) {
       if (migrate !== undefined) await loadMigrated(at, migrated?.dump);
       database = await runScript(at, schema).catch((cause: Error) => {
         throw new Error(`its \`schema\` failed ${cause.message}`, { cause });
@@ -273,7 +302,7 @@ export function postgres(
   return {
     ...described,
     async prepare(place, known) {
-      const description = { ...empty, image };
+      const description = { ...empty, ...details, image };
       const task = { migration: migrate, inputs: options.migrateInputs, place, description };
       const path = known ?? (await migratedDump(task));
       const dump = readFileSync(path, 'utf8');

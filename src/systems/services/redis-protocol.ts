@@ -1,5 +1,5 @@
 /** As much of RESP 2 and 3 as is needed to name commands and to recognize the reply to a write. */
-import type { Parser, Want } from '../../harness/messages/wire-tap/stream-parser.ts';
+import { type Parser, readLine, type Want } from '../../harness/messages/wire-tap/stream-parser.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
@@ -28,20 +28,11 @@ const WIDTHS: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 
 
 type Reading<T> = Generator<Want, T, Uint8Array>;
 
-function* readLine(): Reading<string> {
-  const bytes: number[] = [];
-  for (;;) {
-    const [byte = 0] = yield { take: 1 };
-    if (byte === 0x0a) return Buffer.from(bytes).toString().trimEnd();
-    if (bytes.length < HEAD_BYTES) bytes.push(byte);
-  }
-}
-
 /** Reads one value with all its elements. A line without a type is an inline command. */
 function* readValue(): Reading<{ readonly type: string; readonly text: string }> {
   let [first, text] = ['', ''];
   for (let left = 1; left > 0; left--) {
-    const line = yield* readLine();
+    const line = yield* readLine(HEAD_BYTES);
     const [type, size] = [line.charAt(0), Number.parseInt(line.slice(1), 10) || 0];
     const width = WIDTHS[type];
     let word = line.replace(/^[-+:,#(]/, '');

@@ -1,8 +1,8 @@
 /** The commands that make a living Redis server answer with errors. */
 import { counted } from '../../base/counted.ts';
-import type { HostAndPort, Refusals } from '../../harness/interfaces/service-program.ts';
+import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import { askText } from '../../harness/world/real/probes.ts';
-import type { Login } from './description.ts';
+import type { Errors, Login } from './description.ts';
 
 /** The step of the fault ends earlier, so a slow answer never counts as a refusal of the command. */
 const SILENCE_MS = 60_000;
@@ -51,7 +51,7 @@ export function redisCommands(requirepass?: string | number): {
   return { ask, run, endSessions: async (at) => sumOf(await run(at, ...END_SESSIONS)) };
 }
 
-export function redisRefusals(requirepass?: string | number): Refusals {
+export function redisRefusals(requirepass?: string | number): Errors {
   const { ask, run, endSessions } = redisCommands(requirepass);
   const trialFor = (at: HostAndPort, code: string) => async (): Promise<string | undefined> => {
     const error = errorIn(await ask(at, TRIAL));

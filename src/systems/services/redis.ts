@@ -1,22 +1,31 @@
 /** Redis as a service that an application under test uses. */
 
-import { PRELOAD } from '../../harness/interfaces/service-program.ts';
+import type { ServiceFault } from '../../harness/define/checked-names.ts';
+import { PRELOAD } from '../../harness/interfaces/group.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import { checkOptionsBy, type Rule } from '../../harness/support/arguments.ts';
 import { installAdvice } from '../../harness/support/install-advice.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
-import { checkOptionsBy, type Rule } from '../../harness/world/programs/script-arguments.ts';
 import { askText } from '../../harness/world/real/probes.ts';
+import type { ServiceAccess } from './access.ts';
 import type { SimulatedServer } from './controls.ts';
-import { COPY_DATA, type Login, randomPassword } from './description.ts';
+import {
+  COPY_DATA,
+  type CommandsAt,
+  type DatabaseDetails,
+  type Login,
+  randomPassword,
+} from './description.ts';
 import { redisProtocol } from './redis-protocol.ts';
 import { authOf, redisRefusals } from './redis-refusals.ts';
 import { redisReplication } from './redis-replication.ts';
 import {
   type CommonServiceOptions,
+  commonOptionsOf,
   DATABASE_RULES,
-  describedService,
+  DETAILS,
   isSetting,
-  type ServiceAccess,
+  service,
 } from './service.ts';
 
 type Value = string | number;
@@ -120,17 +129,29 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
   // A module that is loaded twice stops the server, so the user's own list replaces the image's.
   const modules = 'loadmodule' in settings ? '' : IMAGE_MODULES;
   const folders = image === undefined ? ['.'] : [MOUNT, modules];
-  return describedService(options, {
-    port: 6379,
-    protocol: redisProtocol,
-    variable: 'REDIS_URL',
-    refusals: redisRefusals(settings.requirepass),
+  const details: DatabaseDetails = {
+    openScript: () => OPEN,
     replication: redisReplication(replicas, settings.requirepass),
     makePassword: () => (own === undefined && !hasOwnUsers ? randomPassword() : own || undefined),
     keepAliveMs: async () => 1000 * Number(settings['tcp-keepalive'] ?? 300) || undefined,
     durabilityNote: durabilityNoteOf(settings),
     stepped: { versionScript: `${FIND}\n$name-server --version`, stopSignal: 'SIGTERM' },
     whyNotSimulated: Number(settings['io-threads']) > 1 ? NO_IO_THREADS : undefined,
+  };
+  const ofDatabase = { [DETAILS]: details };
+  return service({
+    ...ofDatabase,
+    ...commonOptionsOf(options),
+    port: 6379,
+    protocol: redisProtocol,
+    variable: 'REDIS_URL',
+    errors: redisRefusals(settings.requirepass) as Record<ServiceFault, CommandsAt>,
+    async clock(at) {
+      const commands = [...authOf(at, settings.requirepass), 'TIME', 'QUIT', ''];
+      const answer = await askText(at.host, at.port, commands.join('\r\n'));
+      const [seconds, microseconds] = Array.from(answer.matchAll(/^\d+/gm), Number);
+      return 1000 * (seconds as number) + (microseconds as number) / 1000;
+    },
     program({ host, port, password: requirepass = '' }: Login) {
       const all = {
         ...DURABLE,
@@ -153,8 +174,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
         files: { 'redis.conf': lines.join('') },
       };
     },
-    openScript: () => OPEN,
-    urlOf: ({ host, port, password }) =>
+    url: ({ host, port, password }: Login) =>
       `redis://${password ? `default:${encodeURIComponent(password)}@` : ''}${host}:${port}`,
     async ping(at) {
       const commands = [...authOf(at, settings.requirepass), 'PING', 'QUIT', ''];

@@ -1,63 +1,28 @@
 /** The roles of a primary and its replicas, in any world. It moves their addresses when the roles change. */
 
 import { counted } from '../../base/counted.ts';
-import { all, race, sleep, type Task, type Timers, until, untilDone } from '../../base/task.ts';
-import { messageOf } from '../../base/thrown.ts';
-import type {
-  MovableAddress,
-  ServiceChange,
-  ServiceProgram,
-} from '../../harness/interfaces/service-program.ts';
-import type { Login, Replication, ReplicationStatus } from './description.ts';
-
-export interface Server extends ServiceProgram, Login {
-  readonly name: string;
-}
+import { all, race, sleep, type Task } from '../../base/task.ts';
+import type { Address } from '../../harness/interfaces/group.ts';
+import type { ServiceSite } from '../../harness/interfaces/running-service.ts';
+import { linksBetween } from '../../harness/nemesis/faults.ts';
+import type { Replication, ReplicationStatus } from './description.ts';
+import { isRunning, type Server, tryToAsk } from './servers.ts';
 
 export interface Addresses {
   /** It leads to the primary. */
-  readonly primary: Pick<MovableAddress, 'moveTo'>;
+  readonly primary: Pick<Address, 'moveTo'>;
   /** It leads the replicas to the primary. */
-  readonly replication: MovableAddress;
+  readonly replication: Address;
   /** One for each replica. */
-  readonly reads: readonly MovableAddress[];
+  readonly reads: readonly Address[];
 }
 
 const POLL_MS = 50;
-/** A paused server never answers. */
-const STATUS_MS = 2000;
 const POLLS_PER_GOAL = 100;
 const CATCH_UP_MS = 15_000;
-/** A server that answers so often without serving has failed to start. */
-const START_POLLS = 2400;
-
-export function* operate<T>(server: ServiceProgram, run: (at: Login) => Promise<T>): Task<T> {
-  const answer = yield* until<{ readonly value: T } | { readonly error: unknown }>((done) =>
-    server.operate?.(run, done),
-  );
-  if ('error' in answer) throw new Error(messageOf(answer.error));
-  return answer.value;
-}
-
-/** Polls until the condition holds. It throws if the server fails meanwhile. */
-function* awaitThat(timers: Timers, server: ServiceProgram, holds: () => Task<boolean>): Task {
-  while (!(yield* holds())) {
-    const failure = server.failure();
-    if (failure !== undefined) throw new Error(failure);
-    yield* sleep(timers, POLL_MS);
-  }
-}
-
-export function awaitServing(timers: Timers, server: ServiceProgram): Task {
-  let polls = 0;
-  return awaitThat(timers, server, () => {
-    if (++polls > START_POLLS) throw new Error('it does not serve');
-    return until((done) => server.isServing(done));
-  });
-}
 
 export class ReplicaSet {
-  readonly #timers: Timers;
+  readonly #site: ServiceSite;
   readonly #replication: Replication;
   readonly #addresses: Addresses;
   #primary: Server;
@@ -65,17 +30,15 @@ export class ReplicaSet {
   readonly #replicas: Server[];
   /** The old primaries that have not yet rejoined. */
   readonly #deposed: Server[] = [];
-  readonly #stopped = new Set<Server>();
-  #paused: Server | undefined;
 
   /** The first server is the primary. */
   constructor(
-    timers: Timers,
+    site: ServiceSite,
     replication: Replication,
     servers: readonly Server[],
     addresses: Addresses,
   ) {
-    this.#timers = timers;
+    this.#site = site;
     this.#replication = replication;
     this.#addresses = addresses;
     this.#primary = servers[0] as Server;
@@ -90,42 +53,43 @@ export class ReplicaSet {
     for (const replica of this.#replicas) yield* this.#follow(replica);
   }
 
-  /** Changes the primary. A script may promote a replica during another fault, whose heal then finds nothing to undo. */
-  *change(change: ServiceChange): Task {
-    const { action } = change;
-    if (action === 'start' && !this.#stopped.has(this.#primary)) return;
-    if (action === 'resume' && this.#paused !== this.#primary) return;
-    yield* this.#change(this.#primary, change);
-  }
-
   *catchUp(): Task {
-    const replicas = this.#following().map((replica) => this.#awaitCatchUp(replica));
-    yield* race(all(replicas), sleep(this.#timers, CATCH_UP_MS));
+    const replicas = this.following().map((replica) => this.#awaitCatchUp(replica));
+    yield* race(all(replicas), sleep(this.#site.world, CATCH_UP_MS));
   }
 
   /** Returns what it has done. `onReplaced` is called when the old primary can acknowledge nothing more. */
-  *promote(lagMs: number, onReplaced: () => void): Task<string> {
-    const { replication } = this.#addresses;
+  *promote(lagMs: number, kill: (server: number) => Task, onReplaced: () => void): Task<string> {
+    const { world } = this.#site;
     const old = this.#primary;
-    replication.setCut(true);
+    const links = linksBetween(
+      [old.node],
+      this.#replicas.map(({ node }) => node),
+    );
+    const switchLinks = (action: 'cut' | 'join'): Task<unknown> =>
+      all(links.map(([from, to]) => world.inject({ action, from, to })));
+    if (this.following().length === 0) {
+      onReplaced();
+      throw new Error('no replica is left to promote');
+    }
+    yield* switchLinks('cut');
     try {
-      if (this.#following().length === 0) throw new Error('no replica is left to promote');
-      yield* sleep(this.#timers, lagMs);
-      if (!this.#stopped.has(old)) yield* this.#change(old, { action: 'kill' });
+      yield* sleep(world, lagMs);
+      yield* kill(old.node);
       yield* this.#promote(yield* this.#mostAdvanced());
       this.#deposed.push(old);
     } finally {
-      replication.setCut(false);
       onReplaced();
+      yield* switchLinks('join');
     }
     // The last bytes of the old primary may still reach the other replicas.
-    for (const replica of this.#following()) yield* this.#follow(replica);
+    for (const replica of this.following()) yield* this.#follow(replica);
     return `has promoted ${this.#primary.name}, after ${old.name} had been cut off from ${counted(this.#replicas.length, 'replica')} for ${lagMs} ms and killed`;
   }
 
   /** A replica that follows the primary. */
   standby(): Server {
-    const [first] = this.#following();
+    const [first] = this.following();
     if (first === undefined) throw new Error('no replica follows the primary');
     return first;
   }
@@ -133,14 +97,14 @@ export class ReplicaSet {
   /** The primary and this replica exchange their roles. No write is lost, and no session ends. */
   *switchTo(next: Server): Task {
     const old = this.#primary;
-    const { host, port } = this.#addresses.replication;
+    const { host, port } = this.#addresses.replication.of(old.node);
     const holdWrites = (isHeld: boolean): Task<unknown> =>
-      operate(old, async (at) => await this.#replication.holdWrites?.(at, isHeld));
+      old.operate(async (at) => await this.#replication.holdWrites?.(at, isHeld));
     yield* holdWrites(true);
     try {
       yield* this.#awaitCatchUp(next);
       yield* this.#promote(next);
-      yield* operate(old, (at) => this.#replication.follow(at, { host, port }));
+      yield* old.operate((at) => this.#replication.follow(at, { host, port }));
     } finally {
       yield* holdWrites(false);
     }
@@ -148,17 +112,18 @@ export class ReplicaSet {
   }
 
   *#promote(next: Server): Task {
-    yield* operate(next, (at) => this.#replication.promote(at));
+    yield* next.operate((at) => this.#replication.promote(at));
     this.#replicas[this.#replicas.indexOf(next)] = this.#primary;
     this.#primary = next;
     this.#addresses.primary.moveTo(next);
     this.#addresses.replication.moveTo(next);
   }
 
+  /** Makes replicas of the old primaries, as far as they run again. */
   *rejoin(): Task {
     for (const server of [...this.#deposed]) {
-      if (this.#stopped.has(server)) yield* this.#change(server, { action: 'start' });
-      yield* awaitServing(this.#timers, server);
+      if (!(yield* isRunning(this.#site, server))) continue;
+      yield* this.#site.awaitServer(server.node);
       yield* this.#follow(server);
       this.#deposed.splice(this.#deposed.indexOf(server), 1);
     }
@@ -173,35 +138,31 @@ export class ReplicaSet {
     };
   }
 
-  #following(): readonly Server[] {
+  following(): readonly Server[] {
     return this.#replicas.filter((replica) => !this.#deposed.includes(replica));
-  }
-
-  *#change(server: Server, change: ServiceChange): Task {
-    const { action } = change;
-    if (action === 'kill' || action === 'power-loss') this.#stopped.add(server);
-    if (action === 'start') this.#stopped.delete(server);
-    if (action === 'pause') this.#paused = server;
-    else if (this.#paused === server) this.#paused = undefined;
-    yield* untilDone((done) => server.change(change, done));
   }
 
   /** The address for reads leads to the server only when it has the data of the primary. */
   *#follow(server: Server): Task {
-    const { host, port } = this.#addresses.replication;
+    const { world } = this.#site;
+    const { node } = server;
+    const { host, port } = this.#addresses.replication.of(node);
     const read = this.#addresses.reads[this.#replicas.indexOf(server)];
     read?.moveTo(this.#primary);
-    yield* operate(server, (at) => this.#replication.follow(at, { host, port }));
+    yield* server.operate((at) => this.#replication.follow(at, { host, port }));
     if (this.#replication.restartsToFollow) {
-      yield* this.#change(server, { action: 'kill' });
-      yield* this.#change(server, { action: 'start' });
+      yield* world.inject({ action: 'kill', node });
+      yield* world.inject({ action: 'start', node });
     }
     yield* this.#awaitCatchUp(server);
     read?.moveTo(server);
   }
 
   *#awaitCatchUp(replica: Server): Task {
-    yield* awaitThat(this.#timers, replica, () => this.#hasCaughtUp(replica));
+    while (!(yield* this.#hasCaughtUp(replica))) {
+      this.#site.requireAlive();
+      yield* sleep(this.#site.world, POLL_MS);
+    }
   }
 
   /** The primary goes on writing, so the replica gets a moment to reach the position that the primary had before it. */
@@ -211,23 +172,22 @@ export class ReplicaSet {
       const status = yield* this.#statusOf(replica);
       if (status?.role !== 'following' || status.history !== goal.history) return false;
       if (status.applied >= goal.applied) return true;
-      yield* sleep(this.#timers, POLL_MS);
+      yield* sleep(this.#site.world, POLL_MS);
     }
     return false;
   }
 
   *#mostAdvanced(): Task<Server> {
     let best: { readonly server: Server; readonly received: number } | undefined;
-    for (const server of this.#following()) {
-      const { received } = yield* operate(server, (at) => this.#replication.statusOf(at));
+    for (const server of this.following()) {
+      const { received } = yield* server.operate((at) => this.#replication.statusOf(at));
       if (best === undefined || received > best.received) best = { server, received };
     }
     return best?.server as Server;
   }
 
   /** Returns undefined while the server is down, paused or starting. */
-  *#statusOf(server: Server): Task<ReplicationStatus | undefined> {
-    const ask = operate(server, (at) => this.#replication.statusOf(at).catch(() => undefined));
-    return (yield* race(ask, sleep(this.#timers, STATUS_MS))) ?? undefined;
+  #statusOf(server: Server): Task<ReplicationStatus | undefined> {
+    return tryToAsk(this.#site, server, (at) => this.#replication.statusOf(at));
   }
 }

@@ -22,7 +22,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { ZooKeeper } from '../../../src/api/client.ts';
 import { MountedDisk } from '../../../src/harness/world/fuse/mounted-disk.ts';
-import { findFreePorts } from '../../../src/harness/world/process/free-ports.ts';
+import { findFreePorts } from '../../../src/harness/world/real/free-ports.ts';
 import { askText } from '../../../src/harness/world/real/probes.ts';
 import { bundledDisk, TOTAL_LOSS } from './disks.ts';
 

@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { now, settled, sleep, type Task } from '../../../src/base/task.ts';
-import type { Role } from '../../../src/harness/define/define-system.ts';
+import type { Role } from '../../../src/harness/define/system-definition.ts';
 import type { ClientLibrary } from '../../../src/harness/interfaces/client-driver.ts';
 import type { RealMachines } from '../../../src/harness/interfaces/machines.ts';
 import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';

@@ -1,9 +1,11 @@
 /** Finds and shrinks a new plan for a planted bug. Every choice comes from a seed, so the speed of the host changes no result. */
+
 import { prngStream } from '../../../src/base/prng.ts';
 import { defaultRequest } from '../../../src/cli/shared/stored/kill-matrix.ts';
 import { generatePlan, type PlanOptions } from '../../../src/harness/generate/generator.ts';
 import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
+import { startingAt } from '../../../src/harness/plan/plan-fault.ts';
 import { type ShrinkResult, shrinkPlan } from '../../../src/harness/shrink/shrink.ts';
 import { endlessPlans } from '../../../src/main-job/list/default-plans.ts';
 import { simulatorWith, workloads } from './patched-engine.ts';
@@ -115,7 +117,7 @@ function variantOf(plan: Plan, seed: string, isGentle: boolean): Plan {
     workloadParams: (place === 'instead' ? drawn : plan).workloadParams,
     knobs: { ...plan.knobs, timeLimitMs },
     clients,
-    faults: plan.faults.map(later),
+    faults: plan.faults.map((fault) => startingAt(fault, later({ at: fault.start.atMs }).at)),
   };
 }
 

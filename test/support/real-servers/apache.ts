@@ -8,7 +8,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { findFreePorts } from '../../../src/harness/world/process/free-ports.ts';
+import { findFreePorts } from '../../../src/harness/world/real/free-ports.ts';
 
 const JARS = '/usr/share/java';
 const MAIN_CLASS = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';

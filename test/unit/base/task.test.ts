@@ -8,7 +8,6 @@ import {
   sleep,
   start,
   until,
-  untilDone,
 } from '../../../src/base/task.ts';
 import { EventQueue } from '../../../src/harness/world/simulation/event-queue.ts';
 
@@ -52,7 +51,11 @@ test('a task resumes inside the callback that it waits for, and only once', () =
 
 test.each([
   ['thrown by the wait', () => until(() => undefined.name), /failed .*undefined/],
-  ['passed to the callback', () => untilDone((done) => done('no disk')), /failed no disk/],
+  [
+    'passed to the callback',
+    () => until((_, fail) => fail(new Error('no disk'))),
+    /failed no disk/,
+  ],
 ])('an error that is %s ends the task', (_, task, ending) => {
   const { log, begin } = scene();
   begin(task());
@@ -135,7 +138,7 @@ test('the error of a loser is not lost', () => {
     try {
       yield* forever();
     } finally {
-      yield* untilDone((done) => done('no heal'));
+      yield* until((_, fail) => fail(new Error('no heal')));
     }
   }
   begin(race(loser(), after(1, 'a')));

@@ -43,6 +43,7 @@ const REMARKS = {
   'test-files': ' (opt-in, except for test files)',
   phases: ' (opt-in, except for test files)',
   'on-request': ' (opt-in)',
+  'by-name': ' (opt-in)',
 } as const;
 
 export function faultsPage(): string {

@@ -149,15 +149,12 @@ function requestOf(
     ...(shard === undefined ? {} : { shard: parseShard(shard, process.env) }),
   };
   const running = parseRunning(options, file === undefined);
-  const composed =
+  const count =
     file &&
-    systemsOf(file, request.workloads)
-      .map(({ nodes }) => nodes)
-      .find((nodes) => nodes.kind === 'compose');
+    systemsOf(file, request.workloads).find(({ nodes }) => nodes.kind === 'compose')?.nodes.count;
   const hasPhases =
     (options.nemesis ?? options.faultLength ?? options.nemesisInterval) === undefined;
-  if (running === undefined)
-    return { ...(composed && { nodes: composed.services.length }), ...request, hasPhases };
+  if (running === undefined) return { ...(count && { nodes: count }), ...request, hasPhases };
   const { commands, nodes } = running;
   // Faults that take the whole cluster down have to be asked for.
   const gentle = ['kill', 'pause'].filter((name) => Object.hasOwn(commands, name));

@@ -14,6 +14,7 @@ export type Want =
 export type Parser = Generator<Want, void, Uint8Array>;
 
 const NOTHING = new Uint8Array(0);
+const UTF_8 = new TextDecoder();
 
 export class StreamParser {
   readonly #parser: Parser;
@@ -93,4 +94,14 @@ export function hexOf(bytes: Uint8Array): string {
 /** Thrown for bytes that are not a message of this protocol. */
 export class NotOurs extends Error {
   override readonly name = 'NotOurs';
+}
+
+/** Reads up to the next line feed, and returns at most `maxBytes` of the line as text, without white space at its end. */
+export function* readLine(maxBytes = 4096): Generator<Want, string, Uint8Array> {
+  const bytes: number[] = [];
+  for (;;) {
+    const [byte = 0] = yield { take: 1 };
+    if (byte === 0x0a) return UTF_8.decode(Uint8Array.from(bytes)).trimEnd();
+    if (bytes.length < maxBytes) bytes.push(byte);
+  }
 }

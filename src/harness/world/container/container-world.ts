@@ -6,10 +6,10 @@
  * one bundle with patched clients and workloads.
  */
 
-import type { NodeAddress } from '../../interfaces/node-address.ts';
+import type { HostAndPort, NodeAddress } from '../../interfaces/node-address.ts';
 import type { Support } from '../../interfaces/primitives.ts';
+import { backgroundOf } from '../../interfaces/processes.ts';
 import type { NetworkGuard } from '../../interfaces/sandbox.ts';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
@@ -35,8 +35,16 @@ export interface LaunchRequest {
   /** The containers of a user reach no other address outside the run. */
   readonly allowed: readonly HostAndPort[];
   /** Called before the programs are asked for. The containers reach the harness at `host`. */
-  startServices?(host: string): Promise<UsedServices>;
+  startServices?(host: string): Promise<StartedServices>;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
+}
+
+/** A Compose project adds its own services to these. */
+export interface StartedServices {
+  readonly services: UsedServices;
+  /** Their databases leave their data below this folder. */
+  readonly keptIn: string | undefined;
+  print(service: string, line: string): void;
 }
 
 /** The containers of one run. They are created, but do not serve yet. */
@@ -117,7 +125,9 @@ export class ContainerWorld extends RealWorld {
       return {
         'compose file': nodes.file,
         ...host.environment,
-        servers: nodes.services.map((name, index) => `${index + 1}: ${name}`).join(', '),
+        servers: [...nodes.services, ...backgroundOf(system).map(({ name }) => name)]
+          .map((name, index) => `${index + 1}: ${name}`)
+          .join(', '),
       };
     if (this.tap === undefined) return super.environment();
     const ports = Object.keys(system.ports);
@@ -131,8 +141,11 @@ export class ContainerWorld extends RealWorld {
     const { host, cluster, system, sandbox } = this.#containerOptions;
     const { directory, held } = this;
     const onExit = (exit: Omit<ServerExit, 'time'>): void => this.serverEnded(exit);
-    const startServices = (at: string): Promise<UsedServices> =>
-      this.startServices(this.services, at).then(() => this.services);
+    const startServices = async (at: string): Promise<StartedServices> => {
+      const { services, servicesFolder: keptIn } = this;
+      await this.startServices(services, at);
+      return { services, keptIn, print: (name, line) => this.print(name, line) };
+    };
     const allowed = (sandbox?.allowed ?? system.nodes.allowedAddresses)?.tcp ?? [];
     this.#launched = await host.launch({
       cluster,
@@ -142,7 +155,7 @@ export class ContainerWorld extends RealWorld {
       onExit,
       startServices,
     });
-    this.nodes = this.#launched.nodes ?? [];
+    this.nodes = this.#launched.nodes?.slice(0, cluster.nodes) ?? [];
     const { firewall } = this.#launched;
     if (typeof firewall === 'string') this.noteNetwork(openNote(firewall));
     else if (firewall !== undefined) this.guards.push(firewall);

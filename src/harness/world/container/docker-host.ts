@@ -13,6 +13,7 @@ import { messageOf } from '../../../base/thrown.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { observerOf } from '../../interfaces/observer.ts';
 import type { Support } from '../../interfaces/primitives.ts';
+import { allNodesOf } from '../../interfaces/processes.ts';
 import { rolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
 import { allEnded } from '../../support/all-ended.ts';
@@ -250,7 +251,7 @@ class Run {
     const { ports, linkProbe } = system;
     const decodeWire = observerOf(system, 'wires')?.decode;
     const [[, clientPort] = ['', 0], ...peerPorts] = Object.entries(ports);
-    const numbers = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
+    const numbers = allNodesOf(system, cluster.nodes);
     const isOfUser = system.nodes.kind === 'image' || compose !== undefined;
     if (isOfUser)
       this.#reclaim = () => reclaim(request.directory, findings.access, this.#helper('files'));
@@ -271,7 +272,7 @@ class Run {
       .map(({ address }, index) =>
         addressOf(index + 1, address, compose?.nodes[index]?.ports ?? ports),
       )
-      .map((node) => used?.addTo(node) ?? node);
+      .map((node) => used?.services.addTo(node) ?? node);
     if (used !== undefined) this.#project?.watchOthers(used, started, !isForwarded);
     const servers: ServerContainer[] = [];
     for (const [node, agent] of agents) {

@@ -5,8 +5,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { isIP, isIPv4 } from 'node:net';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 import type { NetworkGuard } from '../../interfaces/sandbox.ts';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
 import { addSets, BLOCKED_SETS, BLOCKING_RULES, blockedIn } from '../real/blocking-rules.ts';
 import { AGENT_RIGHTS } from './container-agent.ts';
 import { awaitEngine } from './engine-timeouts.ts';

@@ -1,8 +1,8 @@
 /** One network namespace without a way out. It forwards the allowed addresses, and records the attempts to reach any other. */
 import { isIP } from 'node:net';
 import { hostPort } from '../../../base/host-port.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 import type { NetworkGuard } from '../../interfaces/sandbox.ts';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
 import { sourceProgram } from '../../support/source-program.ts';
 import { tryInNamespaces } from '../namespace/enter.ts';
 import { HelperProcess } from '../namespace/helper-process.ts';

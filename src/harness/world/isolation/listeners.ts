@@ -1,6 +1,6 @@
 /** The sockets that Umpire needs in an isolated network namespace. */
 import { hostname } from 'node:os';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 import { serveNames } from './name-server.ts';
 import { forward, serveTunnel } from './tunnel.ts';
 

@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import dnsPacket from 'dns-packet';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 
 const NO_SUCH_NAME = 3;
 

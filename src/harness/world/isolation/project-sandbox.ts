@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, realpathSync, statSync, writeFileSync } from 'no
 import type { Socket } from 'node:net';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 import type {
   AllowedAddresses,
   NetworkGuard,
@@ -15,7 +16,6 @@ import type {
   ProgramStart,
   ProjectChanges,
 } from '../../interfaces/sandbox.ts';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
 import { temporaryFolder } from '../../support/bundles.ts';
 import { makeTemporaryFolder, SCRATCH } from '../../support/temporary-folder.ts';
 import { isInNamespaces, runAgain, whyNoNamespaces } from '../namespace/enter.ts';

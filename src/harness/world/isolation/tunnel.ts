@@ -1,7 +1,7 @@
 /** Carries TCP connections between network namespaces, through a Unix socket. The first line of a connection names its target. */
 import { once } from 'node:events';
 import { connect, createServer, type ListenOptions, type Socket } from 'node:net';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 
 const STREAM = { allowHalfOpen: true, noDelay: true };
 /** The header has a fixed size, so that no byte of the connection is read with it. */

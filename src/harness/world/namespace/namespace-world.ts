@@ -6,6 +6,7 @@
 
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Support } from '../../interfaces/primitives.ts';
+import { allNodesOf } from '../../interfaces/processes.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { ChildWorld, childSupport } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
@@ -48,13 +49,14 @@ export class NamespaceWorld extends ChildWorld {
     network: NamespaceNetwork;
   }> {
     const { cluster, system } = this.options;
-    const network = await NamespaceNetwork.open(cluster.nodes, this.options.interceptorProgram);
+    const { length } = allNodesOf(system, cluster.nodes);
+    const network = await NamespaceNetwork.open(length, this.options.interceptorProgram);
     this.#network = network;
     const { sandbox } = this.options;
-    for (let node = 1; sandbox !== undefined && node <= cluster.nodes; node++)
+    for (let node = 1; sandbox !== undefined && node <= length; node++)
       this.guards.push(await sandbox.guardNode(network.launcherFor(node), network.harnessAddress));
     await this.startServices(this.services, network.harnessAddress);
-    const seen = Array.from({ length: cluster.nodes }, (_, index): NodeAddress => {
+    const seen = Array.from({ length }, (_, index): NodeAddress => {
       const host = network.addressOf(index + 1);
       const { ports } = system;
       const dial = Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`] as const);

@@ -5,15 +5,16 @@
  */
 
 import type { Support } from '../../interfaces/primitives.ts';
+import { allNodesOf } from '../../interfaces/processes.ts';
 import type { System } from '../../interfaces/system.ts';
 import { NO_RIGHT_TO_MOUNT } from '../fuse/mount.ts';
 import { ChildWorld, childSupport } from '../real/child-world.ts';
+import { findFreePorts } from '../real/free-ports.ts';
 import { asOrdinaryUser } from '../real/node-user.ts';
 import { diskSupport } from '../real/real-disks.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
 import { requireWorld } from '../shared/platform.ts';
-import { findFreePorts } from './free-ports.ts';
 import { type PeerAddress, PeerLinks } from './peer-links.ts';
 
 const LOOPBACK = '127.0.0.1';
@@ -57,9 +58,10 @@ export class ProcessWorld extends ChildWorld {
     const { cluster, system } = this.options;
     await this.startServices(this.services, LOOPBACK);
     const names = Object.keys(system.ports);
-    const free = await findFreePorts(cluster.nodes * names.length);
+    const { length } = allNodesOf(system, cluster.nodes);
+    const free = await findFreePorts(length * names.length);
     for (const port of free) await this.options.sandbox?.publish(port);
-    const peers = Array.from({ length: cluster.nodes }, (_, index): PeerAddress => {
+    const peers = Array.from({ length }, (_, index): PeerAddress => {
       const own = free.slice(names.length * index);
       const ports = Object.fromEntries(names.map((name, place) => [name, own[place] as number]));
       return { node: index + 1, host: LOOPBACK, clientHost: LOOPBACK, ports };

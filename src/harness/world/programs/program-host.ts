@@ -1,8 +1,10 @@
 /** Runs the program of a node or a service on a simulated computer: a Node.js program as a guest, and any other program stepped. */
 import { mkdirSync, readdirSync } from 'node:fs';
+import type { ReadChunk } from '../../interfaces/group.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { endsInCrash, processEnding } from '../../output/last-words.ts';
 import { TERMINATED_EXIT_CODE } from '../real/real-server.ts';
+import type { Machine } from '../simulation/network.ts';
 import { writeTexts } from '../stepped/machine-files.ts';
 import type { Ending, SteppedMachine } from '../stepped/stepped-machine.ts';
 import { isGuestCommand, launchOf } from './command.ts';
@@ -38,11 +40,19 @@ export interface ProgramHost
   readClocks(withinMs: number, done: (errors: ClockErrors | undefined) => void): void;
 }
 
-/** The program of the first start decides. A stepped machine can run Node.js too, but much more slowly. */
-export function hostFor(site: Site, computer: Computer, first: NodeProgram): ProgramHost {
-  const [file] = isGuestCommand(first) ? launchOf(first).argv : [];
+/**
+ * The program of the first start decides. A stepped machine can run Node.js too, but much more slowly. Only such a machine passes its
+ * connections through a `reader`.
+ */
+export function hostFor(
+  site: Site,
+  computer: Computer,
+  first: NodeProgram,
+  reader?: () => ReadChunk,
+): ProgramHost {
+  const [file] = reader === undefined && isGuestCommand(first) ? launchOf(first).argv : [];
   const isGuest = file !== undefined && !site.isMoved(computer.options.name, file);
-  return isGuest ? guestHost(site, computer) : new SteppedHost(site, computer, first);
+  return isGuest ? guestHost(site, computer) : steppedHost(site, computer, first, reader);
 }
 
 export function guestHost({ queue, epochMs }: Site, computer: Computer): ProgramHost {
@@ -78,28 +88,45 @@ function exitOf({ code, signal }: Ending): ProgramExit {
   return { code, reason: processEnding(code, signal), isCrash, isOfProcess: true };
 }
 
-/** It uses only the machine of its computer. The clock and the disk are those of the stepped machine. */
-class SteppedHost implements ProgramHost {
+/** Runs a program on a stepped machine. It uses only the network card of its computer. */
+function steppedHost(
+  site: Site,
+  { options, machine }: Computer,
+  first: NodeProgram,
+  reader: (() => ReadChunk) | undefined,
+): SteppedHost {
+  const { name, print, onExit, disk } = options;
+  const stepped = machineFor(site, first, {
+    name,
+    machine,
+    disk,
+    reader,
+    print,
+    onExit: (ending, wasAsked) => {
+      if (host.isUnexpected(ending, wasAsked)) onExit(exitOf(ending));
+    },
+  });
+  mkdirSync(`${stepped.folder}/data`);
+  const host: SteppedHost = new SteppedHost(site, machine, stepped);
+  return host;
+}
+
+export class SteppedHost implements ProgramHost {
+  protected readonly stopSignal: NodeJS.Signals = 'SIGTERM';
   readonly #site: Site;
-  readonly #computer: Computer;
+  readonly #machine: Machine;
   readonly #stepped: SteppedMachine;
   #mayCrash = false;
 
-  constructor(site: Site, computer: Computer, first: NodeProgram) {
-    const { name, print, onExit, disk } = computer.options;
+  constructor(site: Site, machine: Machine, stepped: SteppedMachine) {
     this.#site = site;
-    this.#computer = computer;
-    this.#stepped = machineFor(site, first, {
-      name,
-      machine: computer.machine,
-      disk,
-      print,
-      onExit: (ending, wasAsked) => {
-        const isClean = ending.code === 0 || ending.code === TERMINATED_EXIT_CODE;
-        if (!(wasAsked && (isClean || this.#mayCrash))) onExit(exitOf(ending));
-      },
-    });
-    mkdirSync(`${this.#stepped.folder}/data`);
+    this.#machine = machine;
+    this.#stepped = stepped;
+  }
+
+  /** False for an exit that follows the signal to stop, unless that has to be clean and is not. */
+  isUnexpected({ code }: Ending, wasAsked: boolean): boolean {
+    return !(wasAsked && (code === 0 || code === TERMINATED_EXIT_CODE || this.#mayCrash));
   }
 
   install(texts: Readonly<Record<string, string>> = {}): void {
@@ -112,7 +139,7 @@ class SteppedHost implements ProgramHost {
   }
 
   start(program: NodeProgram): void {
-    this.#site.network.powerOn(this.#computer.machine);
+    this.#site.network.powerOn(this.#machine);
     this.#stepped.start(steppedLaunchOf(program));
   }
 
@@ -122,7 +149,7 @@ class SteppedHost implements ProgramHost {
 
   losePower(done: () => void, afterChanges?: number): void {
     this.#afterChanges(afterChanges, () => {
-      this.#site.network.powerOff(this.#computer.machine);
+      this.#site.network.powerOff(this.#machine);
       this.#stepped.sockets.forgetAll();
       this.#stepped.losePower(done);
     });
@@ -130,7 +157,7 @@ class SteppedHost implements ProgramHost {
 
   stop(graceMs: number, done: () => void, mayCrash = false): void {
     this.#mayCrash = mayCrash;
-    this.#stepped.stop('SIGTERM', graceMs, done);
+    this.#stepped.stop(this.stopSignal, graceMs, done);
   }
 
   setPaused(isPaused: boolean): void {

@@ -7,7 +7,8 @@ import { now, type Task, until } from '../../../base/task.ts';
 import type { Fingerprint, ProgramMachines } from '../../interfaces/machines.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { diskRulesOf, programOf, simulatedModulesOf } from '../../interfaces/nodes.ts';
-import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
+import type { Done, Primitives } from '../../interfaces/primitives.ts';
+import { allNodesOf, idsUpTo, nodeNameIn } from '../../interfaces/processes.ts';
 import type { Links, Retransmissions } from '../../interfaces/questions.ts';
 import { STEPPED_NODES } from '../../interfaces/result.ts';
 import type { System } from '../../interfaces/system.ts';
@@ -17,7 +18,6 @@ import type {
   DrivenWorld,
   Injection,
   Preparation,
-  Probe,
   ProbeResult,
   Remains,
   ServerFiles,
@@ -34,7 +34,8 @@ import { BaseWorld } from '../shared/base-world.ts';
 import { readableOutput } from '../shared/listeners.ts';
 import { blockedNote } from '../shared/network-notes.ts';
 import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
-import { breakSteps } from '../simulation/break-steps.ts';
+import { bySide } from '../simulation/break-steps.ts';
+import type { Machine } from '../simulation/network.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { whyNoStepper } from '../stepped/stepper.ts';
 import { isGuestCommand, launchOf } from './command.ts';
@@ -42,8 +43,9 @@ import { Computer, type ComputerOptions } from './computer.ts';
 import { patchGlobals } from './globals.ts';
 import type { Guest } from './guest.ts';
 import { guestHost, hostFor, type ProgramHost } from './program-host.ts';
+import { programPrimitives } from './program-primitives.ts';
+import { simulatedGroups } from './simulated-group.ts';
 import { SimulatedModule } from './simulated-module.ts';
-import { ProgramServiceSite } from './simulated-service.ts';
 import { Site, type SiteOptions } from './site.ts';
 import { SteppedClient } from './stepped-client.ts';
 import { notSimulated } from './stepped-program.ts';
@@ -64,7 +66,7 @@ export interface ProgramWorldOptions
   readonly loadSystem: () => Promise<System>;
 }
 
-const PROBE_MS = 500;
+const MAX_DELAY_MS = 2000;
 const LAST_LINES = 200;
 
 const hostnameOf = (node: number): string => (node === CLIENTS ? 'test' : `n${node}`);
@@ -107,7 +109,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       watch,
       patch: patchGlobals,
     });
-    for (let node = 1; node <= plan.cluster.nodes; node++) this.#logs.set(node, new BoundedLog());
+    const nodes = allNodesOf(system, plan.cluster.nodes);
+    for (const node of nodes) this.#logs.set(node, new BoundedLog());
     this.#output.onLine = (line, node) => this.#logs.get(node)?.add(line);
     this.machines = {
       kind: 'programs',
@@ -120,8 +123,8 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       bootstrap: () => this.#test.bootstrap(),
       stopInPdb: (moment, stopped) => stopInPdb(this.#site, this.#hosts, moment, stopped),
     };
-    this.#computers = Array.from({ length: plan.cluster.nodes }, (_, index) =>
-      this.#addComputer(index + 1, { name: `node ${index + 1}`, hostname: hostnameOf(index + 1) }),
+    this.#computers = nodes.map((node) =>
+      this.#addComputer(node, { name: `node ${node}`, hostname: hostnameOf(node) }),
     );
     this.#addresses = this.#computers.map(({ machine: { address: host } }, index) => {
       const dial = Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`]);
@@ -133,10 +136,10 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     });
     tracer?.follow(clients.machine, TEST_ENDPOINT);
     for (const [index, { machine }] of this.#computers.entries())
-      tracer?.follow(machine, index + 1, `node ${index + 1}`);
+      tracer?.follow(machine, index + 1, nodeNameIn(plan, index + 1));
     const test = clients.startResident(process.cwd());
     this.#testGuest = test;
-    this.#test = new TestProcess(test, system, () => this.#addresses);
+    this.#test = new TestProcess(test, system, () => this.#addresses.slice(0, plan.cluster.nodes));
     if (system.nodes.kind !== 'module') return;
     const file = realpathSync(resolve(options.folder ?? '.', system.nodes.module));
     this.#modules = this.#computers.map((computer) => new SimulatedModule(file, computer, test));
@@ -181,16 +184,18 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     }
     yield* untilCarriedOut((done) => this.#test.load(loadSystem, done));
 
-    const site = new ProgramServiceSite(
-      this.#site,
-      this.#computers.map(({ machine }) => machine),
-      (source, line) => {
-        this.services.log(source, line);
+    const { services } = this;
+    const groups = simulatedGroups({
+      site: this.#site,
+      services,
+      nodes: this.#computers.map(({ machine }) => machine),
+      print: (source, line) => {
+        services.log(source, line);
         this.emit('output', { node: CLIENTS, line, source });
       },
-      servicesFolder,
-    );
-    yield* untilCarriedOut((done) => this.services.simulate(system.uses, site, done));
+      keptIn: servicesFolder,
+    });
+    yield* services.start(system.uses ?? {}, this, idsUpTo(this.#computers.length), groups);
 
     this.#addresses = this.#addresses.map((address) => this.services.addTo(address));
     const failure = this.#addresses.map(({ node }) => this.#startNode(node)).find(Boolean);
@@ -234,79 +239,30 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
   }
 
   protected listPrimitives(): Primitives {
-    const { network } = this.#site;
-    const nameOf = (node: number): string => this.#computer(node).machine.name;
-    const switchLink = (
-      { action, from, to }: Extract<Injection, { action: 'cut' | 'join' }>,
-      done: Done,
-    ): void => {
-      network[action](nameOf(from), nameOf(to));
-      done();
-    };
-    const signal = ({ action, node }: { action: string; node: number }, done: Done): void => {
-      const host = this.#host(node);
-      if (host.isRunning()) host.setPaused(action === 'pause');
-      done(host.isRunning() ? undefined : `node ${node} does not run`);
-    };
-    const ofProcess: Pick<Steps<'kill'>, 'undo' | 'probe'> = {
-      undo: ({ node, variant }, done) => done(this.#startNode(node, variant)),
-      probe: ({ probe, node }, done) => this.#probeProgram(probe, node, done),
-    };
+    const machineOf = (node: number): Machine => this.#computer(node).machine;
     const ofClients = 'the clients of a test file run in the test itself, and have no faults';
     return {
       'client-pause': ofClients,
       'client-clock': ofClients,
       disconnect: ofClients,
       leave: 'the nodes of a test file cannot leave their cluster',
-      cut: {
-        apply: switchLink,
-        undo: switchLink,
-        probe: (link, done) => this.#probeLink(link, done),
-      },
-      delay: {
-        apply: ({ from, to, delayMs }, done) => {
-          network.delay(nameOf(from), nameOf(to), delayMs * 1000);
-          done();
-        },
-        probe: (link, done) => this.#probeLink(link, done),
-      },
-      break: breakSteps(
-        this.#site,
-        (node) => this.#computer(node).machine,
-        (other) => {
+      ...programPrimitives(this.#site, {
+        machineOf,
+        hostOf: (node) => this.#host(node),
+        start: (node, variant) => this.#startNode(node, variant),
+        drain: (node) => this.#modules[node - 1]?.drain(),
+        attachBreaks: bySide(this.#site, machineOf, (other) => {
           if (other.name === hostnameOf(CLIENTS)) return 'clients';
           return this.#computers.some(({ machine }) => machine === other) ? 'peers' : undefined;
-        },
-      ),
-      kill: {
-        ...ofProcess,
-        apply: ({ node, graceMs, isForced, afterChanges }, done) => {
-          const host = this.#host(node);
-          if (!host.isRunning()) done(`node ${node} does not run`);
-          else if (graceMs === undefined) host.kill(done, afterChanges);
-          else {
-            this.#modules[node - 1]?.drain();
-            host.stop(graceMs, done, isForced);
-          }
-        },
-      },
-      'power-loss': {
-        ...ofProcess,
-        apply: ({ node, afterChanges }, done) => this.#host(node).losePower(done, afterChanges),
-      },
-      pause: { apply: signal, undo: signal, probe: ofProcess.probe },
-      'set-clock': {
-        apply: ({ node, offsetMs, ratePerMille }, done) => {
-          this.#host(node).setClock(offsetMs, ratePerMille);
-          done();
-        },
-        probe: ({ probe, node }, done) => this.#probeProgram(probe, node, done),
-      },
+        }),
+        maxDelayMs: MAX_DELAY_MS,
+      }),
     };
   }
 
   protected override usedLinks(): Task<Links> {
-    const machines = [...this.#computers.map(({ machine }) => machine).entries()];
+    const serving = this.#computers.slice(0, this.#options.plan.cluster.nodes);
+    const machines = [...serving.map(({ machine }) => machine).entries()];
     return now(
       machines.flatMap(([from, one]) =>
         machines
@@ -322,38 +278,6 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
 
   protected probeMode(node: number, done: (result: ProbeResult) => void): void {
     this.#test.askMode(node, done);
-  }
-
-  #probeLink(
-    { probe, from, to }: Extract<Probe, { probe: 'link' | 'delay' }>,
-    done: (result: ProbeResult) => void,
-  ): void {
-    const { network, queue } = this.#site;
-    const sentUs = queue.nowUs;
-    const limitUs = (probe === 'link' ? 1 : 5) * PROBE_MS * 1000;
-    network.ping(
-      this.#computer(from).machine,
-      this.#computer(to).machine,
-      limitUs,
-      (hasArrived) => {
-        if (probe === 'link') done({ probe, state: hasArrived ? 'open' : 'blocked' });
-        else done({ probe, delayMs: hasArrived ? (queue.nowUs - sentUs) / 1000 : Infinity });
-      },
-    );
-  }
-
-  #probeProgram(
-    probe: 'process' | 'clock',
-    node: number,
-    done: (result: ProbeResult) => void,
-  ): void {
-    const host = this.#host(node);
-    host.readClocks(PROBE_MS, (errors) => {
-      if (probe === 'clock')
-        done({ probe, ...(errors ?? { wallOffsetMs: Number.NaN, monotonicDriftMs: 0 }) });
-      else if (errors !== undefined) done({ probe, state: 'running' });
-      else done({ probe, state: host.isRunning() ? 'paused' : 'dead' });
-    });
   }
 
   #lastLines(node: number): readonly string[] {

@@ -4,14 +4,14 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
+import { required } from '../../../base/assert.ts';
 import { withoutCommands } from '../../../base/plain-text.ts';
 import { hash32, type Prng } from '../../../base/prng.ts';
-import {
-  type ServiceStarter,
-  type SimulatedService,
-  UsedServices,
-} from '../../interfaces/used-services.ts';
+import { type Outcome, start } from '../../../base/task.ts';
+import type { ServiceStarter } from '../../interfaces/used-services.ts';
 import { ASSERTION_MARK, assertionsIn, describeBroken } from '../../output/assertion-line.ts';
+import { checkArgument, RULES } from '../../support/arguments.ts';
+import { ServiceWorld } from '../shared/service-world.ts';
 import { Adjustments } from './adjustments.ts';
 import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
@@ -19,8 +19,8 @@ import { Computer } from './computer.ts';
 import { patchGlobals } from './globals.ts';
 import { type Guest, outside } from './guest.ts';
 import { replacements } from './resolve.ts';
-import { CheckedPrng, checkArgument, checkOptions, RULES } from './script-arguments.ts';
-import { ProgramServiceSite } from './simulated-service.ts';
+import { CheckedPrng, checkOptions } from './script-arguments.ts';
+import { simulatedGroups } from './simulated-group.ts';
 import { AFTER_REFUSAL, Site } from './site.ts';
 import { computerOf, type SimulatedProgram, spawnProgram } from './spawned.ts';
 import { sleep } from './timers.ts';
@@ -217,8 +217,8 @@ function runScript<T>(
     },
     onExit: ({ reason }) => reporter.fail(`the script ended: ${reason}`),
   }).startResident(process.cwd());
-  const used = new UsedServices();
-  const use = serviceStarter(main, new ProgramServiceSite(site, [], reporter.print), used);
+  const world = new ServiceWorld(site);
+  const use = serviceStarter(site, main, world, reporter.print);
   const programs: SimulatedProgram[] = [];
   const finish = (value: T): void => {
     const late = programs
@@ -241,7 +241,7 @@ function runScript<T>(
       `the script did not end within ${limitMs} simulated ms. It can await only what is simulated. If it needs longer, raise limitMs.`,
     ),
   );
-  const failure = site.drive(() => ends.length > 0) ?? used.failure();
+  const failure = site.drive(() => ends.length > 0) ?? world.services.failure();
   // The callback in which the script returns may also leave an unhandled rejection.
   const errors = ends.filter((one) => 'error' in one);
   const [end = { error: failure }] = failure === undefined ? [...errors, ...ends] : [];
@@ -283,25 +283,29 @@ function withSeed(
 }
 
 function serviceStarter(
+  site: Site,
   main: Guest,
-  site: ProgramServiceSite,
-  used: UsedServices,
+  world: ServiceWorld,
+  print: (name: string, line: string) => void,
 ): Simulation['use'] {
+  const { services } = world;
+  const groups = simulatedGroups({ site, services, nodes: [], print });
   let count = 0;
   return async <Controls>(service: ServiceStarter<unknown, Controls>) => {
-    if (typeof service?.simulate !== 'function') {
+    if (typeof service?.start !== 'function') {
       throw new TypeError("use() takes the result of a function from 'umpire/services'");
     }
     const name = `s${++count}`;
-    const failure = await new Promise<string | undefined>((done) => {
-      site.schedule(0, () =>
-        used.simulate({ [name]: service }, site, (error) => main.post(() => done(error))),
-      );
-    });
-    if (failure !== undefined) throw new Error(failure);
-    return (used.get(name) as SimulatedService<unknown, Controls>).controls((callback) =>
-      main.post(callback),
+    const { promise, resolve: onEnd } = Promise.withResolvers<Outcome<void>>();
+    world.schedule(0, () =>
+      start(services.start({ [name]: service }, world, [], groups), (outcome) =>
+        main.post(() => onEnd(outcome)),
+      ),
     );
+    const outcome = await promise;
+    if (outcome.state === 'failed') throw outcome.error;
+    const controls = services.get(name).controls?.((callback) => main.post(callback));
+    return required(controls, 'the controls of a simulated service') as Controls;
   };
 }
 

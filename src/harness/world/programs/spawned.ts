@@ -1,10 +1,11 @@
 /** A program that a script of `simulate` has started, with its faults. */
 
 import { ASSERTION_MARK } from '../../output/assertion-line.ts';
+import { checkArgument, RULES } from '../../support/arguments.ts';
 import { Computer, type ComputerOptions, type Launch } from './computer.ts';
 import type { Guest, ProgramExit } from './guest.ts';
 import { runMain } from './loader.ts';
-import { checkArgument, forbidArguments, RULES } from './script-arguments.ts';
+import { forbidArguments } from './script-arguments.ts';
 
 /** A program on a simulated machine. A power loss, a cut and a skew affect all programs of that machine. */
 export interface SimulatedProgram {

@@ -84,7 +84,7 @@ export function notSimulated({ command }: NodeProgram, lack: string): HarnessErr
 export function machineFor(
   site: Site,
   first: NodeProgram,
-  options: Pick<SteppedMachineOptions, 'name' | 'machine' | 'print' | 'onExit' | 'disk'>,
+  options: Pick<SteppedMachineOptions, 'name' | 'machine' | 'print' | 'onExit' | 'disk' | 'reader'>,
 ): SteppedMachine {
   const derive = (path: string, program: string): Uint8Array | string | undefined => {
     // Python before 3.8 lacks PYTHONPYCACHEPREFIX, so it always looks there. It compiles its modules in the run.

@@ -20,7 +20,7 @@ const ROLE_MS = 2000;
 const READY_MS = 10_000;
 const LOAD_MS = 60_000;
 
-type Answer<T> = { readonly value: T } | { readonly error: unknown };
+export type Answer<T> = { readonly value: T } | { readonly error: unknown };
 
 /** Runs a function in a guest's event loop, and calls back once, outside of it. */
 export function ask<T>(

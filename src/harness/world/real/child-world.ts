@@ -7,18 +7,15 @@ import type { Support } from '../../interfaces/primitives.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import { HarnessError } from '../../support/harness-error.ts';
-import { installAdvice } from '../../support/install-advice.ts';
 import { whyNoMount } from '../fuse/mount.ts';
 import { ModuleChannel } from '../module/channel.ts';
 import { moduleCommand } from '../module/module-command.ts';
 import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
-import { faketimeLibrary } from './clock-fault.ts';
+import { faketimeLibrary, NO_FAKETIME } from './clock-fault.ts';
 import { diskSupport } from './real-disks.ts';
 import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts';
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';
 import { SocketRelay } from './socket-relay.ts';
-
-const NO_FAKETIME = `libfaketime is not installed (${installAdvice('libfaketime')})`;
 
 /** The primitives of child processes, whatever their network is. */
 export function childSupport(system: System): Support {
@@ -82,12 +79,13 @@ export abstract class ChildWorld extends RealWorld {
     const [clientPort = ''] = Object.keys(system.ports);
     const channels = placements.map(() => (module === undefined ? undefined : new ModuleChannel()));
     const command = module && { command: moduleCommand(resolve(folder, module), nodeCommand) };
-    this.nodes = placements.map(({ seen }, index) => ({
+    const all = placements.map(({ seen }, index) => ({
       ...this.services.addTo(seen[index] as NodeAddress),
       ...(module && { call: channels[index]?.call }),
     }));
+    this.nodes = all.slice(0, cluster.nodes);
     for (const [index, { seen, ...surroundings }] of placements.entries()) {
-      const self = this.nodes[index] as NodeAddress;
+      const self = all[index] as NodeAddress;
       const starts = new NodeStarts((start) => {
         const given = withAbsoluteCwd(program(self, seen, cluster, start), folder);
         return command ? { ...given, ...command } : given;
@@ -99,7 +97,8 @@ export abstract class ChildWorld extends RealWorld {
         clientHost: self.clientHost,
         clientPort: self.ports[clientPort] as number,
         ports: self.ports,
-        system,
+        clock: system.nodes.clock.kind,
+        questions: system.roles?.kind === 'text' ? system.roles : undefined,
         program: starts.first,
         starts,
         channel: channels[index],

@@ -3,8 +3,10 @@
  * and rate from a file on each call, and does not change the monotonic clock, so that a server's timeouts are
  * not affected. Node.js programs need no library: see node-clock.ts.
  */
+
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { installAdvice } from '../../support/install-advice.ts';
 
 const libraries = [
   '/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1',
@@ -62,3 +64,5 @@ function writeClock(file: string, { offsetMs, ratePerMille, ageMs }: ClockSettin
   writeFileSync(`${file}.new`, `${seconds.startsWith('-') ? '' : '+'}${seconds} x${rate}\n`);
   renameSync(`${file}.new`, file);
 }
+
+export const NO_FAKETIME = `libfaketime is not installed (${installAdvice('libfaketime')})`;

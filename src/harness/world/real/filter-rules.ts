@@ -8,7 +8,7 @@
  * A filter cannot change a stream. For that it leads new connections to the proxies of interceptor.ts, and resets the older ones.
  */
 import { BREAK_EVERY_MS, type BreakOrder, type Side } from '../../interfaces/breaks.ts';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 
 export const BREAKS_TABLE = 'ip umpire_breaks';
 export const TRAFFIC_TABLE = 'ip umpire_traffic';
@@ -127,7 +127,7 @@ function faultChains(order: FilterOrder, turn: number, surroundings: Surrounding
   };
   const scopes = service
     ? [`ct original ip daddr { ${service} }`]
-    : sides.map((one) => ofSides[one]);
+    : sides.map((one) => ofSides[one as keyof typeof ofSides]);
   const each = (rule: string): string[] => scopes.map((scope) => `${scope} ${rule}`);
   if (how === 'cut') return { 'chain fault': each('drop') };
   const first = [

@@ -1,7 +1,7 @@
 /** The proxies that run in the network namespace of one node. Its packet filter leads connections to them during a fault. */
 import { prngStream } from '../../../base/prng.ts';
 import { type BreakOrder, Breaks } from '../../interfaces/breaks.ts';
-import type { HostAndPort } from '../../interfaces/service-program.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 import { LinkProxy } from './link-proxy.ts';
 import { accepts, roundTripMs } from './probes.ts';
 

@@ -4,6 +4,7 @@
  */
 import { connect, type Socket } from 'node:net';
 import type { TracedEvent } from '../../../base/server-core.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 import type { TextQuestions } from '../../interfaces/roles.ts';
 import type { Mode, ProbeResult } from '../../interfaces/world.ts';
 import type { LinkProxy } from './link-proxy.ts';
@@ -136,4 +137,28 @@ export function compareClocks(
 /** The wall clock as it would be if nobody had set it since this process began, exact to a microsecond. */
 export function steadyWallNs(): bigint {
   return BigInt(Math.round((performance.timeOrigin + performance.now()) * 1000)) * 1000n;
+}
+
+/** Docker closes a forwarded connection within this time if the node refuses it. */
+const FORWARDING_MS = 150;
+const FAILED_PORT_MS = 1000;
+
+/** Rejects with the reason if nothing listens there. A port that `isForwarded` accepts connections also then, and closes them. */
+export function acceptsConnections(
+  { host, port }: HostAndPort,
+  isForwarded = false,
+): Promise<void> {
+  return new Promise((accepted, failed) => {
+    const socket = connect({ host, port, timeout: FAILED_PORT_MS });
+    const end = (then: () => void): void => {
+      socket.destroy();
+      then();
+    };
+    socket.on('connect', () =>
+      isForwarded ? setTimeout(end, FORWARDING_MS, accepted) : end(accepted),
+    );
+    socket.on('end', () => failed(new Error(`${host}:${port} closed the connection`)));
+    socket.on('timeout', () => end(() => failed(new Error(`no response from ${host}:${port}`))));
+    socket.on('error', (error) => end(() => failed(error)));
+  });
 }

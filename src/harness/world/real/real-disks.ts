@@ -17,7 +17,7 @@ export function diskSupport(gap: string | undefined): Support {
 
 export type DiskProbe = 'disk' | 'disk-failure' | 'damage';
 
-interface DiskSettings {
+export interface DiskSettings {
   readonly seed: string;
   readonly rules: CrashRules;
   readonly program: readonly string[] | undefined;

@@ -21,8 +21,8 @@ export interface RealServer {
   start(done: Done, variant?: string): void;
   /** Sends SIGKILL and calls back when the process has ended, even if it had ended before. `afterChanges`: see `Injection`. */
   kill(done: Done, afterChanges?: number): void;
-  /** Sends SIGTERM and calls back when the process has ended. An exit with an error is reported like one without a signal. */
-  terminate?(done: () => void): void;
+  /** Sends SIGTERM and calls back when the process has ended. An exit with an error is reported like one without a signal. It is killed after `graceMs`. */
+  terminate?(done: () => void, graceMs: number): void;
   /** Called at the end of a run instead of `kill`, for a server that goes on. */
   leave?(done: Done): void;
   pause(done: Done): void;

@@ -20,7 +20,7 @@ import { SINK, type Sink } from '../../../assertions/sink.ts';
 import { required } from '../../../base/assert.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
-import { settled, sleep, type Task, until } from '../../../base/task.ts';
+import { race, Signal, settled, sleep, type Task, until } from '../../../base/task.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Host } from '../../../program/program.ts';
 import { BreaksByNode } from '../../interfaces/breaks.ts';
@@ -37,6 +37,7 @@ import {
   type Steps,
   type Support,
 } from '../../interfaces/primitives.ts';
+import { allNodesOf, processOf } from '../../interfaces/processes.ts';
 import type { Links, Retransmissions } from '../../interfaces/questions.ts';
 import { askedRolesOf, rolesOf } from '../../interfaces/roles.ts';
 import type { NetworkGuard, Sandbox } from '../../interfaces/sandbox.ts';
@@ -61,14 +62,16 @@ import { untilCarriedOut, WorldError } from '../../interfaces/world-error.ts';
 import { mergeRecordings, type WireRecording, WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { describeUnhandled } from '../../output/places.ts';
 import { type ClusterSpec, heartbeatMsOf } from '../../plan/plan.ts';
+import { promised } from '../../support/promised.ts';
 import { SERVICES } from '../../support/service-files.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { Watchdog } from '../../support/watchdog.ts';
-import { BaseWorld, unanswered } from '../shared/base-world.ts';
+import { BaseWorld } from '../shared/base-world.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
 import { modeResultOf } from '../shared/ensemble.ts';
 import { blockedNote, openNote } from '../shared/network-notes.ts';
 import { ASSERTIONS, AssertionFiles } from './assertion-files.ts';
+import { ASK_MS, acting, askClock, clockResult, inTime, observing } from './async-steps.ts';
 import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
 import { startClientProgram } from './client-program.ts';
@@ -76,10 +79,11 @@ import { EventTail } from './event-tail.ts';
 import { LagMeter } from './lag-meter.ts';
 import { LibraryClient } from './library-client.ts';
 import type { LinkProxy } from './link-proxy.ts';
-import type { LifeInjection, MachineInjection } from './node-disk.ts';
 import { askText, compareClocks, type KernelClocks, steadyWallNs } from './probes.ts';
 import { ProcessClient } from './process-client.ts';
-import { type DiskProbe, diskSupport, RealDisks } from './real-disks.ts';
+import { diskSupport } from './real-disks.ts';
+import { RealGroup, type StartContainer } from './real-group.ts';
+import { RealNodes } from './real-nodes.ts';
 import type { Done, RealHost, RealServer } from './real-server.ts';
 import { RelayedNetwork } from './relayed-network.ts';
 
@@ -101,12 +105,10 @@ export interface RealWorldOptions {
   readonly interceptorProgram?: readonly string[];
   /** Present if the nodes do not see the mounts of the harness: a command that enters their mount namespace. */
   readonly diskLauncher?: readonly string[] | undefined;
-  /** For processes that leave shared memory behind when they are killed: the script of `Watchdog` that removes it. */
-  readonly removeSharedMemory?: string | undefined;
   /** For a test file: all its programs on this host run in it. */
   readonly sandbox?: Sandbox | undefined;
-  /** Present if this world runs a service of another. It hands its notes about the network to that world. */
-  readonly noteNetwork?: ((text: string) => void) | undefined;
+  /** Present if a service may have an `image`. */
+  readonly startContainer?: StartContainer | undefined;
 }
 export type LinkState = Extract<ProbeResult, { probe: 'link' }>['state'];
 
@@ -150,8 +152,6 @@ interface Ensemble {
 
 const UNHANDLED = ['uncaughtException', 'unhandledRejection'] as const;
 const TAIL_INTERVAL_MS = 20;
-/** For a question that is an async function of the system. */
-export const ASK_MS = 2000;
 /** For `isReady`, which may wait by itself. */
 const READY_MS = 30_000;
 const CLOCK_PROBE_HEARTBEATS = 4;
@@ -171,7 +171,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   protected readonly directory: string;
   /** Undefined if the system has no decoder, or if messages are held. */
   protected readonly tap: WireTap | undefined;
-  /** By the addresses that client libraries in the harness's process dial. Empty until they are known. */
+  /** The serving nodes, by the addresses that client libraries in the harness's process dial. Empty until they are known. */
   protected nodes: readonly NodeAddress[] = [];
   /** For the networks of this world alone. The world closes them. */
   protected readonly guards: NetworkGuard[] = [];
@@ -184,13 +184,11 @@ export abstract class RealWorld extends BaseWorld implements World {
     else this.emit('assertion', { node: CLIENTS, assertion: { ...assertion, source } });
   });
   /** It takes the assertions of the test file, whose functions run in this process. */
-  readonly #sink: Sink = { seen: new Set(), write: (line) => this.#print(CLIENTS, line) };
+  readonly #sink: Sink = { seen: new Set(), write: (line) => this.print(CLIENTS, line) };
   #clientPrograms = 0;
   readonly #peers = new Map<number, Peer>();
   readonly #clients = new Set<WorldClient>();
   readonly #clientFaults = new ClientFaults(this);
-  /** The nodes that are being stopped, and may end in any way. */
-  readonly #forced = new Set<number>();
   /** As the nodes report them. */
   readonly #versions = new Map<number, string>();
   readonly #timers = new Set<NodeJS.Timeout>();
@@ -199,10 +197,16 @@ export abstract class RealWorld extends BaseWorld implements World {
     this.emit('problem', describeUnhandled(error));
   };
   #network: PeerNetwork | undefined;
-  #servicesFolder: string | undefined;
+  protected servicesFolder: string | undefined;
   #gates: ClientGates | undefined;
   #externals: ReadonlyMap<string, Service> | undefined;
-  readonly #disks = new RealDisks((event) => this.emit('disk', event));
+  readonly #living = new RealNodes({
+    onExit: (exit) => this.serverEnded(exit),
+    onDisk: (event) => this.emit('disk', event),
+    onProblem: (text) => this.emit('problem', text),
+  });
+  readonly #disks = this.#living.disks;
+  readonly #stopping = new Signal();
   #needsDisks = false;
   #watchdog: Watchdog | undefined;
   #preparing: Promise<Ensemble> | undefined;
@@ -249,37 +253,42 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   /** It ends the processes that are left when the world stops. If the harness dies, it also removes a temporary directory. */
   protected watchdog(): Watchdog {
-    const { directory, removeSharedMemory } = this.#options;
+    const { directory } = this.#options;
     const temporary = directory === undefined ? this.directory : undefined;
-    this.#watchdog ??= new Watchdog(temporary, removeSharedMemory);
+    this.#watchdog ??= new Watchdog(temporary);
     return this.#watchdog;
   }
 
   /** `host`: an address of the harness that all nodes reach. */
-  protected startServices(used: UsedServices, host: string): Promise<void> {
-    const { system, cluster, seed, sandbox } = this.#options;
-    return used.start(system.uses, host, cluster.nodes, {
-      seed,
-      sandbox,
-      noteNetwork: (text) => this.noteNetwork(text),
-      cluster,
-      print: (line, name) => this.#print(name ?? CLIENTS, line),
-      keptIn: this.#servicesFolder,
-      nowUs: () => Math.round(this.nowNs() / 1000),
-      isOver: () => this.#isStopped,
-    });
+  protected async startServices(services: UsedServices, host: string): Promise<void> {
+    const { system, cluster } = this.#options;
+    const nodes = allNodesOf(system, cluster.nodes);
+    for (const node of nodes) {
+      const process = processOf(system, cluster.nodes, node);
+      services.recorder.nodeNames.push(`node ${node}${process ? ` (${process.name})` : ''}`);
+    }
+    const makeGroup = (name: string): RealGroup =>
+      new RealGroup(name, {
+        ...this.#options,
+        world: this,
+        services,
+        host,
+        hasClientPrograms: system.client.kind === 'command',
+        keptIn: this.servicesFolder,
+        print: (line) => this.print(name, line),
+      });
+    const starting = services.start(system.uses ?? {}, this, nodes, makeGroup);
+    await promised(race(starting, this.#stopping.wait()));
+    if (this.#isStopped) throw new Error('the world has stopped');
   }
 
   /** Adds a sentence to the verdict. */
   protected noteNetwork(text: string): void {
-    const { noteNetwork } = this.#options;
-    if (noteNetwork === undefined) this.services?.note(text);
-    else noteNetwork(text);
+    this.services?.note(text);
   }
 
-  /** The sandbox is shared with the worlds of the services, so only the outer world asks it. */
   async #noteBlocked(): Promise<void> {
-    const sandbox = this.#options.noteNetwork === undefined ? this.#options.sandbox : undefined;
+    const { sandbox } = this.#options;
     const ownPorts = new Set(this.nodes.flatMap(({ ports }) => Object.values(ports)));
     const guards = sandbox === undefined ? this.guards : [sandbox, ...this.guards];
     const blocked = (await Promise.all(guards.map((guard) => guard.takeBlocked(ownPorts)))).flat();
@@ -297,13 +306,9 @@ export abstract class RealWorld extends BaseWorld implements World {
     const breaksClients = breaksConnections === 1 && breaks === undefined && keepsClientPorts !== 1;
     if (breaksClients || (clients === undefined && cutsClients === 1)) {
       this.#gates = new ClientGates();
-      await this.#gates.open(ensemble.servers, this.nodes);
+      await this.#gates.open(ensemble.servers.slice(0, this.#options.cluster.nodes), this.nodes);
     }
     return ensemble;
-  }
-
-  dataFolderOf(node: number): string {
-    return required(this.#peers.get(node), 'a node that has started').server.dataDir;
   }
 
   /** Client programs may have a network namespace that the nodes are not part of. */
@@ -311,10 +316,9 @@ export abstract class RealWorld extends BaseWorld implements World {
     const { system, sandbox } = this.#options;
     if (system.client.kind !== 'command') return ensemble;
     const nodes = this.nodes.map((node) => this.#gates?.inFrontOf(node) ?? node);
-    const addresses = nodes.flatMap(({ node, host, ports }) => [
-      ...Object.values(ports).map((port) => ({ host, port })),
-      ...(this.services?.programs() ?? []).map((service) => service.linkOf(node)),
-    ]);
+    const addresses = nodes.flatMap(({ host, ports }) =>
+      Object.values(ports).map((port) => ({ host, port })),
+    );
     for (const { host, port } of addresses) await sandbox?.open({ host, port });
     return ensemble;
   }
@@ -358,13 +362,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   async #prepareDisks(ensemble: Ensemble): Promise<Ensemble> {
     if (!this.#needsDisks) return ensemble;
     const { seed, system, diskProgram: program, diskLauncher: alsoIn } = this.#options;
-    const users = ensemble.servers.map(({ node, dataDir, log }) => ({
-      node,
-      dataDir,
-      inject: (injection: LifeInjection, done: Done) => this.#changeLife(injection, done),
-      note: (text: string) => log.add(`INFO umpire: ${text}`),
-    }));
-    await this.#disks.open(users, {
+    await this.#living.mount(new Map(ensemble.servers.map((one) => [one.node, one])), {
       seed,
       rules: diskRulesOf(system) ?? 'ordered',
       program,
@@ -430,7 +428,7 @@ export abstract class RealWorld extends BaseWorld implements World {
           assertions: { path, end: this.#assertions.follow(path, name) },
         });
       },
-      print: (line) => this.#print(name, line),
+      print: (line) => this.print(name, line),
       problem: (text) => this.emit('problem', text),
     };
     const client =
@@ -442,7 +440,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   /** `source` is a node, or the name of another program. */
-  #print(source: number | string, line: string): void {
+  protected print(source: number | string, line: string): void {
     if (typeof source === 'number') this.emit('output', { node: source, line });
     else this.emit('output', { node: CLIENTS, line, source });
   }
@@ -515,8 +513,8 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   protected override carryOut(injection: Injection, done: Done): void {
     const finish: Done = (error) => setImmediate(() => done(error));
-    if (this.#peers.size === 0 && !('client' in injection))
-      finish('the world has not been started');
+    const isOfNodes = !('client' in injection) && this.services?.groupAt(injection) === undefined;
+    if (this.#peers.size === 0 && isOfNodes) finish('the world has not been started');
     else super.carryOut(injection, finish);
   }
 
@@ -609,43 +607,17 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   #serverSteps(): Primitives {
-    const onDisk = acting((injection: MachineInjection) => this.#disks.inject(injection));
-    // A mounted disk has to know when its node is down.
-    const life = (injection: LifeInjection, done: Done): void =>
-      this.#needsDisks ? onDisk(injection, done) : this.#changeLife(injection, done);
-    const askProcess: Steps<'kill'>['probe'] = ({ probe, node }, done) =>
-      this.#peer(node).server.probeProcess((state) => done({ probe, state }));
-    const askDisk = observing(({ probe, node }: Extract<Probe, { probe: DiskProbe }>) =>
-      this.#disks.probe(probe, node),
-    );
+    const steps = this.#living.steps();
     return {
-      kill: { apply: life, undo: life, probe: askProcess },
-      pause: {
-        apply: ({ node }, done) => this.#peer(node).server.pause(done),
-        undo: ({ node }, done) => this.#peer(node).server.resume(done),
-        probe: askProcess,
-      },
-      'set-clock': {
-        apply: ({ node, offsetMs, ratePerMille = 1000 }, done) => {
-          const { server, firstEvent } = this.#peer(node);
-          const ageMs = monotonicMs() - (firstEvent?.now ?? monotonicMs());
-          server.setClock({ offsetMs, ratePerMille, ageMs });
-          done();
-        },
-        probe: ({ node }, done) => this.#probeClock(this.#peer(node), done),
-      },
+      ...steps,
       'power-loss': {
+        ...steps['power-loss'],
         apply: (injection, done) => {
           // A node that is killed inside of a write needs its services until then.
           if (injection.afterChanges === undefined) this.services?.abandon(injection.node);
-          onDisk(injection, done);
+          steps['power-loss'].apply(injection, done);
         },
-        undo: life,
-        probe: askProcess,
       },
-      'slow-disk': { apply: onDisk, probe: askDisk },
-      'fail-disk': { apply: onDisk, undo: onDisk, probe: askDisk },
-      damage: { apply: onDisk, undo: onDisk, probe: askDisk },
     };
   }
 
@@ -667,7 +639,11 @@ export abstract class RealWorld extends BaseWorld implements World {
     const network = this.#network;
     const isBlind = network?.breaks !== undefined && gapIn(this.primitives, 'break') !== undefined;
     const asked = isBlind ? undefined : network?.usedLinks?.();
-    return yield* this.#examine('the traffic between the nodes could not be examined', asked);
+    const links = yield* this.#examine(
+      'the traffic between the nodes could not be examined',
+      asked,
+    );
+    return links?.filter((ends) => Math.max(...ends) <= this.#options.cluster.nodes);
   }
 
   /** Only a user's system is examined. The checkers of other systems have their own rules for silent connections. */
@@ -721,6 +697,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   *stop(): Task<Remains> {
     this.#reportFailure();
     this.#isStopped = true;
+    this.#stopping.fire();
     for (const timer of this.#timers) clearTimeout(timer);
     for (const client of this.#clients) client.drop();
     const files = new Map<number, ServerFiles>();
@@ -745,13 +722,9 @@ export abstract class RealWorld extends BaseWorld implements World {
 
   /** A server ended without having been killed from here. Where the host lacks disk space, that is not its fault. */
   protected serverEnded(exit: Omit<ServerExit, 'time'>): void {
-    if (this.#isStopped || this.#forced.has(exit.node)) return;
-    if ((this.services?.failure() ?? this.#failure()) !== undefined) return;
+    if (this.#isStopped || (this.services?.failure() ?? this.#failure()) !== undefined) return;
     const time = this.nowNs();
-    const accuse = (): void => this.emit('exit', { ...exit, time });
-    const disk = this.#disks.of(exit.node);
-    if (disk === undefined) accuse();
-    else disk.ended(exit.reason, accuse);
+    this.#living.ended(exit, () => this.emit('exit', { ...exit, time }));
   }
 
   async #stop(files: Map<number, ServerFiles>): Promise<void> {
@@ -776,7 +749,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   #leaveFilesIn(folder: string): void {
-    this.#servicesFolder = join(folder, SERVICES);
+    this.servicesFolder = join(folder, SERVICES);
     const { system } = this.#options;
     // The nodes of a Compose file keep their files in volumes.
     if (observerOf(system, 'files') === undefined && system.nodes.kind !== 'compose')
@@ -825,50 +798,32 @@ export abstract class RealWorld extends BaseWorld implements World {
   #watch(server: RealServer): void {
     const { node } = server;
     const tail = new EventTail(server.tracePath, (event) => this.#eventRead(node, event));
-    this.#peers.set(node, { server, tail, firstEvent: undefined, lastEvent: undefined });
+    const peer: Peer = { server, tail, firstEvent: undefined, lastEvent: undefined };
+    this.#peers.set(node, peer);
+    this.#living.add(node, {
+      server,
+      beforeStart: () => {
+        tail.read();
+        this.#assertions.endLife(node);
+      },
+      clock: {
+        set(offsetMs, ratePerMille): void {
+          const ageMs = monotonicMs() - (peer.firstEvent?.now ?? monotonicMs());
+          server.setClock({ offsetMs, ratePerMille, ageMs });
+        },
+        probe: (done) => this.#probeClock(peer, done),
+      },
+    });
     const assertions = join(dirname(server.dataDir), ASSERTIONS);
     this.#assertions.follow(assertions, node);
     const steps = Object.entries(observerOf(this.#options.system, 'logs')?.steps ?? {});
     // Checkers that read the files of a node need its whole log.
     if (observerOf(this.#options.system, 'files') !== undefined) server.log.maxBytes = Infinity;
     server.log.onLine = (line) => {
-      this.#print(node, line);
+      this.print(node, line);
       const act = steps.find(([text]) => line.includes(text))?.[1];
       if (act !== undefined) this.emit('logged-step', { node, act });
     };
-  }
-
-  #changeLife(injection: LifeInjection, done: Done): void {
-    const { server, tail } = this.#peer(injection.node);
-    if (injection.action === 'kill') {
-      if (injection.graceMs === undefined) server.kill(done, injection.afterChanges);
-      else this.#stopCleanly(server, injection.graceMs, injection.isForced === true, done);
-      return;
-    }
-    tail.read();
-    this.#assertions.endLife(server.node);
-    server.start(done, injection.variant);
-  }
-
-  #stopCleanly(server: RealServer, graceMs: number, isForced: boolean, done: Done): void {
-    if (server.terminate === undefined) {
-      server.kill(done);
-      return;
-    }
-    if (isForced) this.#forced.add(server.node);
-    const limit = this.schedule(graceMs, () => {
-      const reason = `it did not end within ${graceMs} ms after SIGTERM`;
-      this.serverEnded({ node: server.node, code: -1, reason, isCrash: true });
-      server.kill((error) => {
-        if (error !== undefined)
-          this.emit('problem', `node ${server.node} could not be killed: ${error}`);
-      });
-    });
-    server.terminate(() => {
-      limit.cancel();
-      this.#forced.delete(server.node);
-      done();
-    });
   }
 
   #readTails(): void {
@@ -886,10 +841,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   #probeClock(peer: Peer, done: (result: ProbeResult) => void): void {
     const { clock } = this.#options.system.nodes;
     if (clock.kind === 'asked') {
-      inTime(clock.read(this.#address(peer.server.node)), ASK_MS).then(
-        (wallMs) => done(clockResult(Math.round(wallMs - Date.now()))),
-        () => done(clockResult(Number.NaN)),
-      );
+      askClock(() => clock.read(this.#address(peer.server.node)), done);
       return;
     }
     const own = { monotonicMs: monotonicMs(), wallMs: Date.now() };
@@ -924,41 +876,6 @@ export abstract class RealWorld extends BaseWorld implements World {
     const peer = this.#peers.get(node);
     if (peer === undefined) throw new Error(`there is no server ${node}`);
     return peer;
-  }
-}
-
-/** Turns an async function into a step that calls back with its error. */
-function acting<Asked>(act: (injection: Asked) => unknown): (injection: Asked, done: Done) => void {
-  const attempt = async (injection: Asked): Promise<unknown> => await act(injection);
-  return (injection, done) =>
-    void attempt(injection).then(
-      () => done(),
-      (error: unknown) => done(messageOf(error)),
-    );
-}
-
-/** Turns an async function into a probe. If it fails, no expectation accepts the result. */
-function observing<Asked extends Exclude<Probe, { probe: 'mode' }>>(
-  observe: (probe: Asked) => Promise<ProbeResult>,
-): (probe: Asked, done: (result: ProbeResult) => void) => void {
-  return (probe, done) => void observe(probe).then(done, () => done(unanswered(probe.probe)));
-}
-
-/** Of a clock that reports no monotonic time. */
-function clockResult(wallOffsetMs: number): ProbeResult {
-  return { probe: 'clock', wallOffsetMs, monotonicDriftMs: 0 };
-}
-
-/** Rejects where the promise takes longer. */
-export async function inTime<T>(answer: Promise<T>, timeoutMs: number): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
-  });
-  try {
-    return await Promise.race([answer, late]);
-  } finally {
-    clearTimeout(timer);
   }
 }
 

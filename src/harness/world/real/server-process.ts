@@ -10,9 +10,9 @@ import type { Duplex } from 'node:stream';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
-import { rolesOf } from '../../interfaces/roles.ts';
+import type { NodeClock } from '../../interfaces/nodes.ts';
+import type { TextQuestions } from '../../interfaces/roles.ts';
 import type { Sandbox } from '../../interfaces/sandbox.ts';
-import type { System } from '../../interfaces/system.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
 import { readLogLines } from '../../support/log-lines.ts';
@@ -37,7 +37,10 @@ export interface ServerProcessOptions {
   readonly clientHost: string;
   readonly clientPort: number;
   readonly ports?: Readonly<Record<string, number>>;
-  readonly system: System;
+  /** How its clock is read. Default: it is not moved. */
+  readonly clock?: NodeClock['kind'];
+  /** Present if it answers a line of text with its mode. */
+  readonly questions?: TextQuestions | undefined;
   readonly program: NodeProgram;
   /** Gives each start its program. Default: always `program`. */
   readonly starts?: NodeStarts;
@@ -82,10 +85,10 @@ function connect(channel: ModuleChannel, pipe: Duplex): void {
   pipe.on('error', () => {}).on('close', () => channel.close());
 }
 
-function clockFor({ nodes: { clock } }: System, directory: string): FakeClock | undefined {
+function clockFor(clock: NodeClock['kind'], directory: string): FakeClock | undefined {
   // Not every program bears a preloaded library, and each reading of the clock takes longer with it.
-  if (clock.kind === 'unreadable') return undefined;
-  return clock.kind === 'traced-date' ? nodeClock(directory) : faketimeClock(directory);
+  if (clock === 'unreadable') return undefined;
+  return clock === 'traced-date' ? nodeClock(directory) : faketimeClock(directory);
 }
 
 export class ServerProcess implements RealServer {
@@ -115,7 +118,7 @@ export class ServerProcess implements RealServer {
     this.log = new ServerLog(join(directory, 'server.log'));
     mkdirSync(this.dataDir, { recursive: true });
     writeTexts(directory, options.program);
-    this.#clock = clockFor(options.system, resolve(directory));
+    this.#clock = clockFor(options.clock ?? 'unreadable', resolve(directory));
   }
 
   start(done: (error?: string) => void, variant?: string): void {
@@ -261,10 +264,10 @@ export class ServerProcess implements RealServer {
 
   /** Connects directly to the client port, without a proxy. */
   probeMode(done: (mode: Mode) => void): void {
-    const roles = rolesOf(this.#options.system);
+    const { questions } = this.#options;
     // The world itself calls a function.
-    if (roles.kind !== 'text') done('unreachable');
-    else probeMode(this.clientHost, this.clientPort, roles, done);
+    if (questions === undefined) done('unreachable');
+    else probeMode(this.clientHost, this.clientPort, questions, done);
   }
 
   #ended(code: number | null, signal: NodeJS.Signals | null): void {

@@ -9,14 +9,9 @@ import { rolesOf } from '../../interfaces/roles.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
 import { HarnessError } from '../../support/harness-error.ts';
+import { ASK_MS, inTime } from '../real/async-steps.ts';
 import { askText, probeMode } from '../real/probes.ts';
-import {
-  ASK_MS,
-  clientSupport,
-  inTime,
-  RealWorld,
-  type RealWorldOptions,
-} from '../real/real-world.ts';
+import { clientSupport, RealWorld, type RealWorldOptions } from '../real/real-world.ts';
 import { requireWorld } from '../shared/platform.ts';
 import { RunningNode } from './running-node.ts';
 

@@ -1,4 +1,4 @@
-/** The base of all worlds. It keeps the listeners, and carries out `inject` and `probe` by the world's list of primitives. */
+/** The base of all worlds. It keeps the listeners, and carries out `inject` and `probe` by the primitives of the group that they name. */
 
 import { type Cancellable, now, type Task, until } from '../../../base/task.ts';
 import {
@@ -104,8 +104,10 @@ export abstract class BaseWorld {
     const { action } = injection;
     const isOfClient = 'client' in injection;
     const [applied] = primitivesWith('apply', action, isOfClient);
-    const gap = applied && gapIn(this.primitives, applied);
-    const steps = this.#stepsOf(applied ? [applied] : primitivesWith('undo', action, isOfClient));
+    const primitives = this.#primitivesAt(injection);
+    const gap = applied && gapIn(primitives, applied);
+    const names = applied ? [applied] : primitivesWith('undo', action, isOfClient);
+    const steps = stepsOf(primitives, names);
     if (steps !== undefined && gap === undefined) {
       steps[applied ? 'apply' : 'undo'](injection, done);
       return;
@@ -120,15 +122,23 @@ export abstract class BaseWorld {
       this.probeMode(probe.node, done);
       return;
     }
-    const steps = this.#stepsOf(primitivesWith('probe', probe.probe, 'client' in probe));
+    const steps = stepsOf(
+      this.#primitivesAt(probe),
+      primitivesWith('probe', probe.probe, 'client' in probe),
+    );
     if (steps === undefined) this.schedule(0, () => done(unanswered(probe.probe)));
     else steps.probe(probe, done);
   }
 
-  #stepsOf(names: readonly Primitive[]): AnySteps | undefined {
-    const listed = names.map((name) => this.primitives[name]);
-    return listed.find((one) => typeof one === 'object') as AnySteps | undefined;
+  /** Each group has its own primitives, because its nodes may run in another way than the system's. */
+  #primitivesAt(place: Injection | Probe): Primitives {
+    return this.services?.groupAt(place)?.primitives ?? this.primitives;
   }
+}
+
+function stepsOf(primitives: Primitives, names: readonly Primitive[]): AnySteps | undefined {
+  const listed = names.map((name) => primitives[name]);
+  return listed.find((one) => typeof one === 'object') as AnySteps | undefined;
 }
 
 /** A result that no expectation accepts. */

@@ -69,7 +69,7 @@ export interface Machine {
   readonly listeners: Map<number, Accept>;
   /** It holds only segments between two machines that both have one. */
   readonly gate?: Gate | undefined;
-  readonly narration?: Narration | undefined;
+  narration?: Narration | undefined;
 }
 
 export interface NetworkOptions {

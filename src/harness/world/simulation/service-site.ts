@@ -1,6 +1,6 @@
 /** Gives the services that a system uses their machines, disks and processes on a simulated network. */
 
-import type { ServiceMachine, ServiceSite } from '../../interfaces/used-services.ts';
+import type { CoreMachine, CoreSite } from '../../interfaces/group.ts';
 import type { Narration } from '../../messages/narrator.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { askWord } from './dialogue.ts';
@@ -18,7 +18,7 @@ const NO_DAMAGE: Pick<SimulationKnobs, 'tornPerMille' | 'lostPerMille'> = {
   lostPerMille: 0,
 };
 
-export class SimulatedServiceSite implements ServiceSite {
+export class SimulatedServiceSite implements CoreSite {
   readonly #stage: Stage;
   #observer: Machine | undefined;
   #count = 0;
@@ -31,11 +31,7 @@ export class SimulatedServiceSite implements ServiceSite {
     this.#stage.queue.after(delayMs * 1000, action);
   }
 
-  addMachine(
-    name: string,
-    onExit: (reason: string) => void,
-    narration?: Narration,
-  ): ServiceMachine {
+  addMachine(name: string, onExit: (reason: string) => void, narration?: Narration): CoreMachine {
     const stage = this.#stage;
     const machine = this.plugIn(name, narration);
     const id = FIRST_ID + this.#count;
@@ -84,7 +80,7 @@ export class SimulatedServiceSite implements ServiceSite {
     };
   }
 
-  readonly askText: ServiceSite['askText'] = ({ host, port }, text, timeoutMs, done) => {
+  readonly askText: CoreSite['askText'] = ({ host, port }, text, timeoutMs, done) => {
     this.#observer ??= this.plugIn('service observer');
     askWord(this.#stage.network, { from: this.#observer, host, port }, text, timeoutMs, (end) => {
       if (end.kind === 'answered') done(end.text);
@@ -92,12 +88,12 @@ export class SimulatedServiceSite implements ServiceSite {
     });
   };
 
-  protected newAddress(): string {
+  newAddress(): string {
     const number = ++this.#count;
     return `127.200.${number >> 8}.${number & 0xff}`;
   }
 
-  protected plugIn(name: string, narration?: Narration): Machine {
+  plugIn(name: string, narration?: Narration): Machine {
     const address = this.newAddress();
     const machine: Machine = { name, address, isPowered: true, listeners: new Map(), narration };
     this.#stage.network.addMachine(machine);

@@ -36,7 +36,7 @@ import { HEARTBEAT_KEY } from '../../plan/stored-keys.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { BaseWorld } from '../shared/base-world.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
-import { breakSteps } from './break-steps.ts';
+import { breakSteps, bySide } from './break-steps.ts';
 import { ClientHost } from './client-host.ts';
 import { askWord } from './dialogue.ts';
 import { SimulatedDisk } from './disk.ts';
@@ -412,11 +412,14 @@ export class SimulationWorld extends BaseWorld implements DrivenWorld {
       },
       break: breakSteps(
         this.#stage,
-        (node) => this.#node(node).machine,
-        (other) => {
-          if (other === this.#observer) return undefined;
-          return this.#nodes.has(Number(other.name)) ? 'peers' : 'clients';
-        },
+        bySide(
+          this.#stage,
+          (node) => this.#node(node).machine,
+          (other) => {
+            if (other === this.#observer) return undefined;
+            return this.#nodes.has(Number(other.name)) ? 'peers' : 'clients';
+          },
+        ),
       ),
       kill: {
         ...ofProcess,

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
-import type { SteppedProgram } from '../../interfaces/service-program.ts';
+import type { ServerKind, SteppedServer } from '../../interfaces/group.ts';
 import { lastWordOf } from '../../output/last-words.ts';
 import { keptFile } from '../../support/kept-files.ts';
 import { startOrder, visiblePaths } from './launch.ts';
@@ -20,14 +20,18 @@ const INSTALL_MS = 120_000;
 const known = new Map<string, Installation>();
 
 /** Throws if the server is not installed. */
-export function installationOf(program: SteppedProgram): Installation {
-  const { versionScript, installScript = '' } = program;
+export function installationOf(
+  server: SteppedServer,
+  program: ServerKind['program'],
+): Installation {
+  const { versionScript, installScript = '' } = server;
   const key = JSON.stringify([versionScript, installScript, process.env.PATH]);
   const found = known.get(key);
   if (found !== undefined) return found;
   const { status, stdout, stderr } = spawnSync('sh', ['-c', versionScript], { encoding: 'utf8' });
   if (status !== 0) throw new Error(lastWordOf(stderr.trim().split('\n')).replace(/^error: /, ''));
-  const install = (path: string): void => writeFileSync(path, serialize(installed(program)));
+  const install = (path: string): void =>
+    writeFileSync(path, serialize(installed(installScript, program)));
   const inputs = [stdout, installScript, stepperTools().installer];
   const files = installScript && deserialize(readFileSync(keptFile('files', inputs, install)));
   const installation = { version: stdout.trim().split('\n').at(-1) as string, files: files || [] };
@@ -35,9 +39,9 @@ export function installationOf(program: SteppedProgram): Installation {
   return installation;
 }
 
-function installed(program: SteppedProgram): Installation['files'] {
-  const command = ['sh', '-c', `export LD_PRELOAD=$PWD/installer.so\n${program.installScript}`];
-  const launch = { ...program.program({ host: '0.0.0.0', port: 0 }), command };
+function installed(script: string, program: ServerKind['program']): Installation['files'] {
+  const command = ['sh', '-c', `export LD_PRELOAD=$PWD/installer.so\n${script}`];
+  const launch = { ...program({ host: '0.0.0.0', port: 0 }, []), command };
   const stepper = new Stepper({ visible: visiblePaths(launch), limitMs: INSTALL_MS });
   try {
     writeFiles(stepper.folder, []);

@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import process from 'node:process';
-import { PRELOAD } from '../../interfaces/service-program.ts';
+import { PRELOAD } from '../../interfaces/group.ts';
 import type { Order } from './records.ts';
 
 /** The disk of the machine, as its programs see it. */

@@ -1,7 +1,7 @@
 /** Joins a socket of the simulated network with one of a stepped program. Each side holds the other back when it is full. */
 import { constants } from 'node:os';
 import { required } from '../../../base/assert.ts';
-import type { ReadChunk } from '../../interfaces/service-program.ts';
+import type { ReadChunk } from '../../interfaces/group.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
 import type { CloseCode, Socket, SocketOwner } from '../simulation/network.ts';
 import type { Order, StepRecord } from './records.ts';

@@ -1,7 +1,7 @@
 /** The listeners and connections of a stepped machine, on the simulated network. */
 import { formatCount } from '../../../base/counted.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { Orphan, ReadChunk } from '../../interfaces/service-program.ts';
+import type { Orphan, ReadChunk } from '../../interfaces/group.ts';
 import { covered, dialled, isLoopback, keyOf, keyToDial } from '../simulation/addresses.ts';
 import {
   type Accept,

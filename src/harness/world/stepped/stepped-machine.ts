@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join, normalize } from 'node:path';
 import type { Prng } from '../../../base/prng.ts';
+import type { ReadChunk } from '../../interfaces/group.ts';
 import { CHANGES_WITHIN_MS } from '../../interfaces/primitives.ts';
-import type { ReadChunk } from '../../interfaces/service-program.ts';
 import { LineSplitter } from '../../support/line-splitter.ts';
 import { LOG_LINE_MAX } from '../../support/log-lines.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
@@ -49,7 +49,7 @@ export interface SteppedMachineOptions {
   readonly advice: string;
   /** Default: `ordered`. */
   readonly disk?: CrashRules | undefined;
-  readonly reader?: () => ReadChunk;
+  readonly reader?: (() => ReadChunk) | undefined;
   /** Returns a file of DERIVED_FOLDER, by its path in there and that of the program that wants it. A text ends the run. */
   derive?(path: string, program: string): Uint8Array | string | undefined;
   print(line: string): void;

@@ -1,5 +1,5 @@
 /** A simulated ensemble as a script of `simulate` controls it. */
-import type { Resume } from '../../../harness/interfaces/used-services.ts';
+import type { Resume } from '../../../harness/interfaces/running-service.ts';
 import { connectStringOf, type Link, linkOver } from '../../../server/tools/link.ts';
 import type { Deployment } from './deployment.ts';
 
@@ -14,15 +14,15 @@ export interface SimulatedEnsemble {
 }
 
 export function controlsOf(
-  deployment: Pick<Deployment, 'servers' | 'linkOf'>,
+  deployment: Pick<Deployment, 'members' | 'linkOf'>,
   resume: Resume,
 ): SimulatedEnsemble {
   const awaited = (act: (done: () => void) => void): Promise<void> =>
     new Promise((done) => act(() => resume(done)));
   let links = 0;
   return {
-    connectString: connectStringOf(deployment.servers),
-    servers: deployment.servers.map(({ kill, start }) => ({
+    connectString: connectStringOf(deployment.members),
+    servers: deployment.members.map(({ kill, start }) => ({
       kill: () => awaited(kill),
       start: () => awaited(start),
     })),

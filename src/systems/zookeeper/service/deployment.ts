@@ -1,5 +1,5 @@
 /** An ensemble that an application uses, with one link for each of its nodes. Real and simulated ones look the same. */
-import type { RunningService } from '../../../harness/interfaces/used-services.ts';
+import type { RunningService } from '../../../harness/interfaces/running-service.ts';
 import type { Endpoint } from '../../../server/link/link-core.ts';
 import { connectStringOf, type RunningLink } from '../../../server/tools/link.ts';
 
@@ -18,8 +18,8 @@ export interface DeployedServer extends Endpoint {
   start(done: Done): void;
 }
 
-export interface Deployment extends RunningService<ZooKeeperAccess> {
-  readonly servers: readonly DeployedServer[];
+export interface Deployment<Controls = never> extends RunningService<ZooKeeperAccess, Controls> {
+  readonly members: readonly DeployedServer[];
   linkOf(node: number): RunningLink;
   /** Sends `srvr`. The answer is empty if the connection was refused or closed, and undefined if it stayed silent. */
   askStatus(at: Endpoint, timeoutMs: number, done: (answer: string | undefined) => void): void;

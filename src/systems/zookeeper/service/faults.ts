@@ -58,10 +58,7 @@ const rows: readonly Row[] = [
     title:
       'ZooKeeper carries out a request of each node, and the connection breaks before the reply',
     tags: ['slow-steps'],
-    draw: (_, { nodes }) => ({
-      target: { nodes: Array.from({ length: nodes }, (_each, index) => index + 1) },
-      params: {},
-    }),
+    draw: () => ({ target: { pick: 'all' }, params: {} }),
     steps: lostReplySteps,
   },
   {

@@ -1,6 +1,7 @@
 /** Runs a used ensemble and its links inside the harness's process, on real sockets and files. */
 import { connect } from 'node:net';
 import { messageOf } from '../../../base/thrown.ts';
+import type { ServiceSite } from '../../../harness/interfaces/running-service.ts';
 import { createEnsemble } from '../../../server/tools/embedded-ensemble.ts';
 import type { ServerSettings } from '../../../server/tools/embedded-settings.ts';
 import type { RunningLink } from '../../../server/tools/link.ts';
@@ -10,12 +11,9 @@ import { accessThrough, type Deployment, type Done } from './deployment.ts';
 export async function deployOnSockets(
   options: { readonly servers: number; readonly settings: ServerSettings },
   host: string,
-  nodes: number,
+  { nodes, fail }: ServiceSite,
 ): Promise<Deployment> {
-  let failure: string | undefined;
-  const onFailure = ({ message }: Error): void => {
-    failure ??= message;
-  };
+  const onFailure = ({ message }: Error): void => fail(message);
   const ensemble = await createEnsemble({ ...options, host, onFailure });
   const { servers } = ensemble;
   const sockets = new SocketLinks();
@@ -25,14 +23,14 @@ export async function deployOnSockets(
   };
   const links: RunningLink[] = [];
   try {
-    while (links.length < nodes) links.push(await sockets.open(host, servers));
+    while (links.length < nodes.length) links.push(await sockets.open(host, servers));
   } catch (error) {
     await stop();
     throw error;
   }
   const linkOf = (node: number): RunningLink => links[node - 1] as RunningLink;
   return {
-    servers: servers.map((server) => ({
+    members: servers.map((server) => ({
       host,
       port: server.port,
       kill: (done) => callBack(server.kill(), done),
@@ -41,7 +39,6 @@ export async function deployOnSockets(
     linkOf,
     askStatus,
     accessOf: (node) => accessThrough(linkOf(node), servers),
-    failure: () => failure,
     stop,
   };
 }

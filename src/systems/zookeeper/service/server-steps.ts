@@ -9,7 +9,7 @@ const MODES = ['leader', 'follower', 'all'];
 
 /** Kills all servers, or the first one in this mode. If none has it, the first server is killed. */
 export function killSteps(deployment: Deployment, mode: string): FaultSteps {
-  const { servers } = deployment;
+  const { members: servers } = deployment;
   let victims: readonly DeployedServer[] = [];
   const ask = (asked: typeof servers): Task<(string | undefined)[]> =>
     all(

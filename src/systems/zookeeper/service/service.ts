@@ -1,4 +1,5 @@
 /** ZooKeeper as a service that an application under test uses. */
+import { settled } from '../../../base/task.ts';
 import type { UsedService } from '../../../harness/interfaces/used-service.ts';
 import type { ServerSettings } from '../../../server/tools/embedded-settings.ts';
 import type { SimulatedEnsemble } from './controls.ts';
@@ -53,7 +54,11 @@ export function zookeeper(
   };
   return {
     faults: serviceFaults,
-    start: (host, nodes) => deployOnSockets({ servers, settings }, host, nodes),
-    simulate: (site, name) => deployInSimulation({ servers, settings }, site, name),
+    start(site) {
+      const { place } = site.group;
+      return place.kind === 'simulated'
+        ? deployInSimulation({ servers, settings }, place.cores, site)
+        : settled(deployOnSockets({ servers, settings }, place.host, site));
+    },
   };
 }

@@ -1,7 +1,8 @@
 /** Runs a used ensemble and its links as pure cores in a simulation. Each has a machine of its own. */
 
-import { forAll } from '../../../base/for-all.ts';
-import type { ServiceSite, SimulatedService } from '../../../harness/interfaces/used-services.ts';
+import { all, sleep, type Task, until } from '../../../base/task.ts';
+import type { CoreSite } from '../../../harness/interfaces/group.ts';
+import type { ServiceSite } from '../../../harness/interfaces/running-service.ts';
 import type { ServerAddress, ServerConfig } from '../../../server/core/context/config.ts';
 import { type Endpoint, LinkCore } from '../../../server/link/link-core.ts';
 import { embeddedConfig } from '../../../server/tools/embedded-server.ts';
@@ -9,28 +10,21 @@ import { applySettings, type ServerSettings } from '../../../server/tools/embedd
 import type { RunningLink } from '../../../server/tools/link.ts';
 import { makeUmpireServer } from '../nodes/umpire.ts';
 import { controlsOf, type SimulatedEnsemble } from './controls.ts';
-import {
-  accessThrough,
-  type DeployedServer,
-  type Deployment,
-  isServing,
-  type ZooKeeperAccess,
-} from './deployment.ts';
+import { accessThrough, type DeployedServer, type Deployment, isServing } from './deployment.ts';
 import { zooKeeperNarrator as narrator } from './narrator.ts';
 
 const PORTS = { clientPort: 2181, quorumPort: 2888, electionPort: 3888 } as const;
 const DATA_DIR = '/data';
 const ANSWER_MS = 1000;
+const POLL_MS = 100;
+const MAX_POLLS = 600;
 
-export function deployInSimulation(
+/** Returns when all servers serve. */
+export function* deployInSimulation(
   options: { readonly servers: number; readonly settings: ServerSettings },
-  site: ServiceSite,
-  name: string,
-): Deployment & SimulatedService<ZooKeeperAccess, SimulatedEnsemble> {
-  let failure: string | undefined;
-  const onExit = (reason: string): void => {
-    failure ??= reason;
-  };
+  site: CoreSite,
+  { name, fail: onExit, requireAlive }: Pick<ServiceSite, 'name' | 'fail' | 'requireAlive'>,
+): Task<Deployment<SimulatedEnsemble>> {
   const machines = Array.from({ length: options.servers }, (_, index) =>
     site.addMachine(`${name}-${index + 1}`, onExit, { narrator }),
   );
@@ -61,19 +55,21 @@ export function deployInSimulation(
   };
   const askStatus: Deployment['askStatus'] = (at, timeoutMs, done) =>
     site.askText(at, 'srvr', timeoutMs, done);
+  const ask = (server: Endpoint): Task<string | undefined> =>
+    until((done) => askStatus(server, ANSWER_MS, done));
+  for (let polls = 0; ; polls++) {
+    const answers = yield* all(servers.map(ask));
+    yield* sleep(site, POLL_MS);
+    if (answers.every(isServing)) break;
+    requireAlive();
+    if (polls >= MAX_POLLS) throw new Error('it does not serve');
+  }
   return {
-    servers,
+    members: servers,
     linkOf,
     askStatus,
     accessOf: (node) => accessThrough(linkOf(node), servers),
-    controls: (resume) => controlsOf({ servers, linkOf }, resume),
-    failure: () => failure,
-    isServing: (done) =>
-      forAll<Endpoint, string | undefined>(
-        servers,
-        (server, answered) => askStatus(server, ANSWER_MS, answered),
-        (answers) => done(answers.every(isServing)),
-      ),
+    controls: (resume) => controlsOf({ members: servers, linkOf }, resume),
   };
 }
 
@@ -101,7 +97,7 @@ function configOf(
 }
 
 function startLink(
-  site: ServiceSite,
+  site: CoreSite,
   service: string,
   node: number,
   servers: readonly Endpoint[],

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { defineSystem, Refused } from '../../../../src/harness/define/define-system.ts';
+import { defineSystem } from '../../../../src/harness/define/define-system.ts';
+import { Refused } from '../../../../src/harness/define/refused.ts';
 import { availability, isAnswered } from '../../../../src/harness/facts/answered.ts';
 import { answerMarks, endingOf } from '../../../../src/harness/history/outcome.ts';
 import { NotConnectedError } from '../../../../src/harness/world/real/library-client.ts';

@@ -4,13 +4,14 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { required } from '../../../../base/assert.ts';
-import type { UsedServices } from '../../../interfaces/used-services.ts';
 import { ContainerAgent } from '../container-agent.ts';
+import type { StartedServices } from '../container-world.ts';
 import type { Adoption } from '../server-container.ts';
 import { buildOrder } from './built-images.ts';
 import { type ComposeService, composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
+import { ComposeGroup } from './compose-group.ts';
 import type { ComposeNode, ComposeSystem } from './compose-system.ts';
-import { DatabaseTarget } from './database-target.ts';
+import { DatabaseGroup } from './database-group.ts';
 import { assertionsFolder, foreignMount, keepsData, kindOf, mountOf } from './host-paths.ts';
 import type { OtherService } from './other-service.ts';
 import {
@@ -21,7 +22,6 @@ import {
   type Project,
   projectFile,
 } from './project-file.ts';
-import { ComposeTarget } from './service-target.ts';
 
 const LABEL = 'com.docker.compose';
 /** Docker waits so long before the first restart, and twice as long before each further one. */
@@ -110,8 +110,12 @@ export class ComposeProject {
     return this.#system.nodes.some(({ service }) => service === key);
   }
 
-  /** Adds the services that are no nodes to `used`. */
-  watchOthers(used: UsedServices, agents: readonly ContainerAgent[], hasRoute: boolean): void {
+  /** Adds the services that are no nodes to those of the world. */
+  watchOthers(
+    { services, keptIn, print }: StartedServices,
+    agents: readonly ContainerAgent[],
+    hasRoute: boolean,
+  ): void {
     const filters = agents.map(({ packetFilter }) => packetFilter);
     const { file, databases } = this.#system;
     for (const [key, info] of this.#containers) {
@@ -122,13 +126,21 @@ export class ComposeProject {
       const serves = Boolean(service.ports ?? service.expose ?? service.healthcheck);
       const container = this.#docker.getContainer(Id);
       const database = number === '1' ? databases?.get(key) : undefined;
-      const make = (print: (line: string) => void, keptIn: string | undefined): OtherService => {
-        const target = [filters, container, serves && !isJob(file, key), print] as const;
-        if (database === undefined) return new ComposeTarget(...target);
-        const mayForget = !keepsData(service, database);
-        return new DatabaseTarget({ key, database, info, hasRoute, mayForget, keptIn }, ...target);
+      const name = number === '1' ? key : `${key}#${number}`;
+      const options = {
+        key: name,
+        container,
+        services,
+        filters,
+        isServer: serves && !isJob(file, key),
+        print: (line: string) => print(name, line),
       };
-      this.#others.push(used.adopt(number === '1' ? key : `${key}#${number}`, make));
+      const mayForget = !keepsData(service, database);
+      const group = database
+        ? new DatabaseGroup({ key, database, info, hasRoute, mayForget, keptIn }, options)
+        : new ComposeGroup(options);
+      services.adopt(name, group, group);
+      this.#others.push(group);
     }
   }
 

@@ -4,7 +4,6 @@ import { dirname } from 'node:path';
 import type { ComposeDatabase } from '../../../interfaces/compose-database.ts';
 import {
   type ComposeFile,
-  type ComposeService,
   firstPortOf,
   networksOf,
   type Refuse,
@@ -29,17 +28,22 @@ export interface ComposeSystem extends Copies {
   readonly databases?: ReadonlyMap<string, ComposeDatabase> | undefined;
 }
 
-/** Throws a HarnessError for a file that cannot be tested. `taken`: the subnets that the engine's networks have. */
+/**
+ * Throws a HarnessError for a file that cannot be tested. `taken`: the subnets that the engine's networks have. The `workers` become nodes
+ * without ports.
+ */
 export function composeSystem(
   path: string,
   given: ComposeFile,
   keys: readonly string[],
   ports: ComposeNode['ports'],
   taken: readonly string[] = [],
+  workers: readonly string[] = [],
 ): ComposeSystem {
   const refuse = refusalOf(path);
-  const distinct = [...new Set(keys)];
+  const distinct = [...new Set([...keys, ...workers])];
   const names = distinct.flatMap((key) => replicaKeysOf(given, key));
+  const ofWorkers = workers.flatMap((key) => replicaKeysOf(given, key));
   let file = withOwnContainers(given);
   for (const key of distinct) file = withReplicasApart(file, key, refuse);
   const nodes = names.map((name): ComposeNode => {
@@ -54,6 +58,7 @@ export function composeSystem(
         `The node ${name} has network_mode, so its links cannot be cut.`,
         'Put it on a network of the file.',
       );
+    if (ofWorkers.includes(name)) return { service: name, ports: {} };
     const own = Object.keys(ports).length > 0 ? ports : { client: firstPortOf(service) ?? 0 };
     if (Object.values(own)[0] === 0)
       throw refuse(
@@ -62,8 +67,7 @@ export function composeSystem(
       );
     return { service: name, ports: own };
   });
-  const lists = names.map((name) => Object.keys(networksOf(file.services[name] as ComposeService)));
-  const network = lists[0]?.find((one) => lists.every((list) => list.includes(one)));
+  const network = commonNetworkOf(file, names);
   if (network === undefined)
     throw refuse('Its nodes have no network in common.', 'Add one to all of them.');
   const warnings = reviewKeys(file, refuse);
@@ -77,6 +81,12 @@ export function composeSystem(
     ...copies,
     warnings: [...warnings, ...copies.warnings],
   };
+}
+
+/** The key of a network that all these services are on. */
+export function commonNetworkOf(file: ComposeFile, keys: readonly string[]): string | undefined {
+  const lists = keys.map((key) => Object.keys(networksOf(file.services[key] ?? {})));
+  return lists[0]?.find((one) => lists.every((list) => list.includes(one)));
 }
 
 /** `container:NAME` would lead to the user's own project, also if it names a service of this file. */

@@ -2,7 +2,8 @@
 import type Docker from 'dockerode';
 import { counted } from '../../../../base/counted.ts';
 import { shortened } from '../../../../base/plain-text.ts';
-import type { RunningService, ServiceEnd } from '../../../interfaces/used-services.ts';
+import type { RunningService, ServiceEnd } from '../../../interfaces/running-service.ts';
+import type { UsedServices } from '../../../interfaces/used-services.ts';
 import { awaitEngine } from '../engine-timeouts.ts';
 import { readLines, type Streams } from '../pod.ts';
 
@@ -11,10 +12,18 @@ const LAST_LINES = 12;
 /** As for Docker, a start has succeeded only when the container has run for so long. */
 const RESTART_MS = 10_000;
 
+export interface WatchOptions {
+  readonly key: string;
+  readonly container: Docker.Container;
+  readonly services: UsedServices;
+  /** The container has to keep running, so that also an exit with 0 is a failure. */
+  readonly isServer: boolean;
+  print(line: string): void;
+}
+
 export class OtherService implements RunningService {
   protected readonly container: Docker.Container;
-  readonly #isServer: boolean;
-  readonly #print: (line: string) => void;
+  readonly #options: WatchOptions;
   readonly #timer = setInterval(() => void this.look(), LOOK_MS).unref();
   readonly #lastLines: string[] = [];
   #looked: Promise<void> = Promise.resolve();
@@ -28,28 +37,21 @@ export class OtherService implements RunningService {
   #isWatched = true;
   /** The engine shows the exit code only until the next start. */
   #how = '';
-  #failure: string | undefined;
   #isOver = false;
 
-  /** `isServer`: the container has to keep running, so that also an exit with 0 is a failure. */
-  constructor(container: Docker.Container, isServer: boolean, print: (line: string) => void) {
-    this.container = container;
-    this.#isServer = isServer;
-    this.#print = print;
+  constructor(options: WatchOptions) {
+    this.container = options.container;
+    this.#options = options;
   }
 
   accessOf(): undefined {}
 
-  failure(): string | undefined {
-    return this.#failure;
-  }
-
-  restarts(): ServiceEnd | undefined {
-    if (this.#restarts === 0) return undefined;
+  notes(): ServiceEnd[] {
+    if (this.#restarts === 0) return [];
     const text = `exited ${counted(this.#restarts, 'time')}${this.#how}, and its restart policy restarts it`;
     return this.#askedMs - this.#restartedMs > RESTART_MS
-      ? { state: 'restarted', text }
-      : { state: 'restarting', text: this.#withOutput(text) };
+      ? [{ state: 'restarted', text }]
+      : [{ state: 'restarting', text: this.#withOutput(text) }];
   }
 
   #withOutput(text: string): string {
@@ -63,7 +65,7 @@ export class OtherService implements RunningService {
   }
 
   protected fail(why: string): void {
-    if (!this.#isOver) this.#failure ??= why;
+    if (!this.#isOver) this.#options.services.fail(this.#options.key, why);
   }
 
   /** An end is no failure while the service is not watched. */
@@ -99,8 +101,8 @@ export class OtherService implements RunningService {
     if (!hasEnded) return;
     await awaitEngine('send a log', Promise.resolve(this.#output?.ended));
     const how = `exit code ${State.ExitCode}${State.OOMKilled ? ', out of memory' : ''}`;
-    if (State.ExitCode !== 0 || this.#isServer)
-      this.#failure = this.#withOutput(`it ended with ${how}`);
+    if (State.ExitCode !== 0 || this.#options.isServer)
+      this.fail(this.#withOutput(`it ended with ${how}`));
     this.close();
   }
 
@@ -112,7 +114,8 @@ export class OtherService implements RunningService {
       const [, time, ns = '0', line = stamped] = /^(\S+)\.(\d{9})Z (.*)/s.exec(stamped) ?? [];
       const atNs = BigInt(Date.parse(`${time}Z`) || 0) * 1_000_000n + BigInt(ns);
       if (atNs > this.#printedNs) this.#printedNs = atNs;
-      this.#print(line);
+      this.#options.services.log(this.#options.key, line);
+      this.#options.print(line);
       if (this.#lastLines.push(shortened(line)) > LAST_LINES) this.#lastLines.shift();
     };
     const stream = await this.container.logs(options);

@@ -74,6 +74,6 @@ export function stepsOf(
 /** In the lane of disks, an operator's work overlaps with crashes, partitions and faults of clients. */
 export const operatorFault = {
   lane: 'disk',
-  tags: ['on-request'],
+  occasion: 'on-request',
   needs: [{ of: 'operator' }],
 } as const satisfies Partial<FaultKind>;

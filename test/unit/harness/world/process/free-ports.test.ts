@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { findFreePorts } from '../../../../../src/harness/world/process/free-ports.ts';
+import { findFreePorts } from '../../../../../src/harness/world/real/free-ports.ts';
 
 test('worlds of one process get different ports, though no server listens yet', async () => {
   vi.spyOn(Math, 'random').mockReturnValue(0.5);

@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
+import { settled, type Task } from '../../../../base/task.ts';
 import { messageOf } from '../../../../base/thrown.ts';
 import type { ComposeDatabase, DatabaseAccess } from '../../../interfaces/compose-database.ts';
-import type { Done } from '../../../interfaces/primitives.ts';
-import type { HostAndPort, ServiceChange } from '../../../interfaces/service-program.ts';
-import type { RunningService, ServiceEnd } from '../../../interfaces/used-services.ts';
+import type { HostAndPort } from '../../../interfaces/node-address.ts';
+import type { Queries, ServiceEnd } from '../../../interfaces/running-service.ts';
 import { keepServiceData, leaveNote } from '../../../support/service-files.ts';
+import { ComposeGroup, type ComposeGroupOptions } from './compose-group.ts';
 import { extract } from './container-files.ts';
-import { ComposeTarget } from './service-target.ts';
 
 export interface DatabasePlace {
   readonly key: string;
@@ -31,14 +31,13 @@ const inImage = (image: string): string => `if docker image inspect ${image} >/d
     --volume "$(cd "$(dirname "$0")" && pwd):/kept:ro" --entrypoint sh ${image} /kept/open.sh "$@"
 fi`;
 
-export class DatabaseTarget extends ComposeTarget {
-  readonly query?: NonNullable<RunningService['query']>;
+export class DatabaseGroup extends ComposeGroup {
+  readonly queries: Queries | undefined;
   readonly #place: DatabasePlace;
   readonly #access: DatabaseAccess;
-  #wasKilled = false;
 
-  constructor(place: DatabasePlace, ...target: ConstructorParameters<typeof ComposeTarget>) {
-    super(...target);
+  constructor(place: DatabasePlace, options: ComposeGroupOptions) {
+    super(options);
     this.#place = place;
     const { Config, Path, Args } = place.info;
     const variables = (Config.Env ?? []).map((line) => line.split(/=(.*)/s, 2));
@@ -48,34 +47,20 @@ export class DatabaseTarget extends ComposeTarget {
       workingFolder: Config.WorkingDir || '/',
       readFile: (path) => extract(this.container, path, ['-O']),
     });
-    const { select } = this.#access;
-    if (select !== undefined)
-      this.query = (sql, done) => this.operate((at) => select(at, sql), done);
+    const { select, greatestKeyQuery: greatestKey } = this.#access;
+    this.queries = select && { run: (sql) => this.operate((at) => select(at, sql)), greatestKey };
   }
 
-  operate<T>(
-    run: (at: HostAndPort) => Promise<T>,
-    done: (answer: { readonly value: T } | { readonly error: unknown }) => void,
-  ): void {
-    this.#login()
-      .then(run)
-      .then(
-        (value) => done({ value }),
-        (error: unknown) => done({ error }),
-      );
+  operate<T>(run: (at: HostAndPort) => Promise<T>): Task<T> {
+    return settled(this.#login().then(run));
   }
 
-  override change(change: ServiceChange, done: Done): void {
-    this.#wasKilled ||= change.action === 'kill';
-    super.change(change, done);
-  }
-
-  notes(): ServiceEnd[] {
+  override notes(): ServiceEnd[] {
     const { key, mayForget } = this.#place;
     const gaps = [`${key}-power-loss, because its files are not on a disk that Umpire controls`];
-    if (mayForget && !this.#wasKilled)
+    if (mayForget && !this.wasKilled)
       gaps.push(`${key}-kill or ${key}-sigterm, because it has no volume. --nemesis can add those`);
-    return [{ state: 'premise', text: `got no ${gaps.join(', and no ')}` }];
+    return [...super.notes(), { state: 'premise', text: `got no ${gaps.join(', and no ')}` }];
   }
 
   /** The verdict matters more than the data, so a failure only leaves a note. */
@@ -99,7 +84,7 @@ export class DatabaseTarget extends ComposeTarget {
     if (State.Paused) await container.unpause();
     if (State.Running) {
       // A server that does not answer leaves the files that it has written by itself.
-      await new Promise((done) => this.operate(async (at) => await this.#access.save?.(at), done));
+      await Promise.allSettled([this.#login().then((at) => this.#access.save?.(at))]);
       await container.kill({ signal: 'SIGKILL' });
       await container.wait();
     }

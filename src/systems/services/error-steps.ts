@@ -1,17 +1,12 @@
 /** The steps of a fault that makes a living server answer with errors, or late. The service brings the commands. */
-import type { Prng } from '../../base/prng.ts';
-import { sleep, type Task, until, untilDone } from '../../base/task.ts';
-import { messageOf } from '../../base/thrown.ts';
-import type { FaultSteps } from '../interfaces/fault-kind.ts';
-import type {
-  CommandsAt,
-  HostAndPort,
-  RefusalCommands,
-  ServiceTarget,
-} from '../interfaces/service-program.ts';
-import type { World } from '../interfaces/world.ts';
-import { SIGTERM_GRACE_MS } from './faults.ts';
-import { SERVICE_START_MS } from './own-steps.ts';
+import { required } from '../../base/assert.ts';
+import { sleep, type Task } from '../../base/task.ts';
+import { failureMessageOf, isBug } from '../../base/thrown.ts';
+import type { FaultContext, FaultSteps } from '../../harness/interfaces/fault-kind.ts';
+import type { World } from '../../harness/interfaces/world.ts';
+import { SIGTERM_GRACE_MS } from '../../harness/nemesis/faults.ts';
+import { SERVICE_START_MS } from '../../harness/nemesis/own-steps.ts';
+import type { CommandsAt, ErrorCommands, ServerAddress } from './description.ts';
 
 /** How long a fault that acts only once waits for a running statement or a session. */
 const SEARCH_MS = 500;
@@ -19,35 +14,24 @@ const SEARCH_MS = 500;
 const CATCH_MS = 3000;
 const RETRY_MS = 50;
 
-interface Scene {
-  readonly name: string;
-  readonly service: ServiceTarget;
-  readonly world: World;
-  readonly prng: Prng;
-}
-
-const isOwnMistake = (error: unknown): boolean =>
-  error instanceof TypeError || error instanceof ReferenceError;
-
-export function refusalSteps(
-  { name, service, world, prng }: Scene,
+export function errorSteps(
+  name: string,
+  world: World,
+  { victims, prng }: FaultContext,
   commandsAt: CommandsAt,
 ): FaultSteps {
-  let commands: RefusalCommands | undefined;
+  const service = required(world.services, 'the services').get(name);
+  let commands: ErrorCommands | undefined;
   let isOpen = false;
   /** The port of a container changes with a restart. */
   const login = { host: '', port: 0 };
-  function* operate<T>(run: (own: RefusalCommands) => Promise<T>): Task<T> {
-    const use = (at: HostAndPort): Promise<T> => {
+  function operate<T>(run: (own: ErrorCommands) => Promise<T>): Task<T> {
+    const use = (at: ServerAddress): Promise<T> => {
       Object.assign(login, at);
       commands ??= commandsAt(login, prng);
       return run(commands);
     };
-    const result = yield* until<{ readonly value: T } | { readonly error: unknown }>((done) =>
-      service.operate?.(use, done),
-    );
-    if ('error' in result) throw result.error;
-    return result.value;
+    return required(service.operate?.(use), `the commands of ${name}`);
   }
   function* strike(): Task {
     const deadlineNs = world.nowNs() + SEARCH_MS * 1e6;
@@ -81,8 +65,9 @@ export function refusalSteps(
   }
   function* restart(): Task {
     steps.timeoutMs = SERVICE_START_MS;
-    yield* untilDone((done) => service.change({ action: 'kill', graceMs: SIGTERM_GRACE_MS }, done));
-    yield* untilDone((done) => service.change({ action: 'start' }, done));
+    const node = victims[0] as number;
+    yield* world.inject({ action: 'kill', node, graceMs: SIGTERM_GRACE_MS, isForced: true });
+    yield* world.inject({ action: 'start', node });
   }
   const steps: FaultSteps = {
     evidence: `${name} had no waiting statement or session to end`,
@@ -93,10 +78,9 @@ export function refusalSteps(
         if (commands?.trial !== undefined && !commands.needsRestart) yield* requireEffect();
         if (commands?.catch !== undefined && steps.isMissed !== true) yield* awaitCatch();
       } catch (error) {
-        if (isOwnMistake(error)) throw error;
         // The settings of a test may forbid these commands.
+        steps.evidence = `${name} refused its command: ${failureMessageOf(error)}`;
         steps.isMissed = true;
-        steps.evidence = `${name} refused its command: ${messageOf(error)}`;
       }
       if (commands?.needsRestart && steps.isMissed !== true) yield* restart();
     },
@@ -106,7 +90,7 @@ export function refusalSteps(
         yield* operate(async (own) => await own.heal?.());
       } catch (error) {
         // A server that refused the start may refuse the heal too. The trial then has to show that nothing is left.
-        if (steps.isMissed !== true || isOwnMistake(error)) throw error;
+        if (steps.isMissed !== true || isBug(error)) throw error;
       }
     },
     *verify() {

@@ -1,0 +1,90 @@
+/** A service in one run: what it knows beyond the nodes of its group. */
+import type { Cancellable, Task } from '../../base/task.ts';
+import type { Write } from './breaks.ts';
+import type { OpenGroup } from './group.ts';
+import type { QueryResult } from './invariant.ts';
+import type { HostAndPort } from './node-address.ts';
+import type { Injection } from './primitives.ts';
+import type { AnswerTo, Question } from './questions.ts';
+
+/**
+ * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Three states are no ends: an
+ * `obstacle` may explain why nodes are stuck, a `hint` may explain a violation, and a `premise` is something on which a pass rests.
+ */
+export interface ServiceEnd {
+  readonly state: 'failed' | 'restarting' | 'restarted' | 'obstacle' | 'hint' | 'premise';
+  readonly text: string;
+  /** A hint explains no finding from before this time. */
+  readonly sinceNs?: number;
+}
+
+export interface RunningService<Access = unknown, Controls = unknown> {
+  /** Plain data for the program of one node. */
+  accessOf(node: number): Access;
+  /** Absent if it runs inside the harness. */
+  readonly servers?: ServerRoles;
+  notes?(): readonly ServiceEnd[];
+  /** Runs a function that talks to its leader, without a link. */
+  operate?<T>(run: (at: HostAndPort) => Promise<T>): Task<T>;
+  /** Present if invariants can query it. */
+  readonly queries?: Queries | undefined;
+  /** Its functions for a script of `simulate`. */
+  controls?(resume: Resume): Controls;
+  /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
+  leave?(): Promise<void>;
+  stop?(): Promise<void>;
+}
+
+/** What the faults have to know about the servers of a service. */
+export interface ServerRoles {
+  /** The first is the server to which the nodes connect. */
+  all(): readonly number[];
+  /** The servers that hold the data. */
+  peers(): readonly number[];
+  /** Returns undefined if no server has the role. */
+  find(role: 'leader' | 'follower'): Task<number | undefined>;
+  /** Returns when the service has got over a fault of its servers. Those that the fault has `restarted` serve again. */
+  recover(restarted: readonly number[]): Task;
+}
+
+/** Queries run on a direct connection, which no fault of a link affects. */
+export interface Queries {
+  run(text: string): Task<QueryResult>;
+  /** This query returns the greatest integer key below 10^9 of any table, or 0. */
+  readonly greatestKey?: string | undefined;
+}
+
+/** Runs a callback in the event loop of a simulated script, where its promises go on. */
+export type Resume = (callback: () => void) => void;
+
+/** The part of a world with which a service controls its servers. */
+export interface NodeControls {
+  nowNs(): number;
+  schedule(delayMs: number, action: () => void): Cancellable;
+  inject(injection: Injection): Task;
+  probe<Asked extends Question>(question: Asked): Task<AnswerTo<Asked>>;
+}
+
+/** A write of one of the system's nodes to a service. */
+export interface NodeWrite extends Write {
+  readonly node: number;
+  readonly service: string;
+}
+
+/** What a service gets to start. */
+export interface ServiceSite {
+  /** Its key in `uses`. */
+  readonly name: string;
+  /** All nodes of the system. */
+  readonly nodes: readonly number[];
+  readonly world: NodeControls;
+  readonly group: OpenGroup;
+  /** Returns when a server serves. Throws if the service fails first. */
+  awaitServer(server: number): Task;
+  /** Says why the service has failed by itself. The run then proves nothing. */
+  fail(why: string): void;
+  /** Throws if the service has failed. */
+  requireAlive(): void;
+  /** The listener sees each write whose reply reaches its node. */
+  onWrite(listener: (write: NodeWrite) => void): void;
+}
