@@ -14,6 +14,7 @@ import type { Prng } from '../../base/prng.ts';
 import { Signal, sleep, type Task } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { CrashPolicy } from '../interfaces/nodes.ts';
+import { isServerOfService } from '../interfaces/primitives.ts';
 import { type BackgroundProcess, idsUpTo, processOf } from '../interfaces/processes.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
@@ -177,6 +178,8 @@ export class Supervisor {
   /** Call it for each start of a node after the first. */
   watch(node: number): void {
     const { world, recorder, outageKinds, spawn } = this.#options;
+    // The fault of a service waits for its server itself.
+    if (isServerOfService(node)) return;
     this.#beganNs.set(node, world.nowNs());
     if (outageKinds.length === 0 && !this.#streaks.has(node)) return;
     const start = { timeNs: world.nowNs(), index: recorder.entries.length, hasSucceeded: false };
