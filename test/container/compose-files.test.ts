@@ -7,9 +7,9 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
-import { SERVICE_FAULTS } from '../../src/harness/nemesis/service-faults.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { baseImage, engineMissing } from '../support/container/sandbox.ts';
+import { SERVICE_FAULTS } from '../support/controls/service-faults.ts';
 import { ECHOES, newFolder, runStack } from '../support/stacks/run.ts';
 
 const { PATH, UMPIRE_TEST_COMPOSE } = process.env;

@@ -24,6 +24,7 @@ import { runPlan } from '../../src/harness/run/one-run.ts';
 import { HarnessError } from '../../src/harness/support/harness-error.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { decidedResult } from '../support/harness/decided.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 
 const server = join(import.meta.dirname, '../../examples/key-value-store/kv-server.mjs');
 type KvNode = Node<'http'>;
@@ -195,8 +196,8 @@ describe.each([
 ] as const)('%s', (_, workloadOf, sentence) => {
   test('passes, also when nodes of several processes are killed', async () => {
     const faults: Plan['faults'] = ['kill', 'pause'].map((kind, index) => ({
-      ...{ id: `f${index}`, at: 300 + 500 * index, kind, target: { nodes: [1] }, params: {} },
-      heal: { after: 200 },
+      ...{ id: `f${index}`, kind, target: { nodes: [1] }, params: {} },
+      ...timed(300 + 500 * index, 200),
     }));
     const result = await decidedResult(() => run(workloadOf(false), { faults }));
     expect(result.reasons).toEqual([UNCHECKED_LEADERS]);

@@ -13,6 +13,7 @@ import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { decided } from '../support/harness/decided.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 import { sized } from '../support/setup/size.ts';
 
 function planWith(kind: 'kill' | 'kill-all', count: number, periodMs: number): Plan {
@@ -31,11 +32,10 @@ function planWith(kind: 'kill' | 'kill-all', count: number, periodMs: number): P
     const target = kind === 'kill' ? { pick: index % 2 === 0 ? 'leader' : 'any' } : { pick: 'all' };
     return {
       id: `f${index}`,
-      at: 1000 + index * periodMs,
       kind,
       target: target as PlanFault['target'],
       params: {},
-      heal: { after: 300 },
+      ...timed(1000 + index * periodMs, 300),
     };
   });
   return { ...plan, faults };

@@ -66,13 +66,13 @@ const forAll = async (holds) =>
 test('a default plan has all phases, a long pause, and a long outage at its end', () =>
   forAll((system, seed) => {
     const { faults, omitted } = planOf(system, seed);
-    const planned = faults.filter(({ insteadOf }) => insteadOf === undefined);
+    const planned = faults.filter(({ start }) => start.insteadOf === undefined);
     expect(omitted).toBeUndefined();
-    expect(planned.some(({ kind, heal }) => kind === 'pause' && heal.after >= 11_000)).toBe(true);
-    const { at, heal } = planned.at(-1);
-    expect(heal.after).toBeGreaterThanOrEqual(16_000);
-    expect(at + heal.after).toBeGreaterThan(89_000);
-    expect(at + heal.after).toBeLessThanOrEqual(90_000);
+    expect(planned.some(({ kind, end }) => kind === 'pause' && end.afterMs >= 11_000)).toBe(true);
+    const { start, end } = planned.at(-1);
+    expect(end.afterMs).toBeGreaterThanOrEqual(16_000);
+    expect(start.atMs + end.afterMs).toBeGreaterThan(89_000);
+    expect(start.atMs + end.afterMs).toBeLessThanOrEqual(90_000);
   }));
 
 test('with a service and roles, the long pause takes a node that waits for the lead', () => {
@@ -80,7 +80,7 @@ test('with a service and roles, the long pause takes a node that waits for the l
   const system = defineSystem({ name: 'a', ...members, uses: { db: redis() } });
   const targets = ['1', '2', '3', '4'].map(
     (seed) =>
-      planOf(system, seed).faults.find(({ kind, heal }) => kind === 'pause' && heal.after >= 11_000)
+      planOf(system, seed).faults.find(({ kind, end }) => kind === 'pause' && end.afterMs >= 11_000)
         .target.pick,
   );
   expect(targets).toEqual(Array(4).fill('follower'));
@@ -89,12 +89,16 @@ test('with a service and roles, the long pause takes a node that waits for the l
 test('the phases of services follow the last kill of a node', () =>
   forAll((system, seed) => {
     const kinds = faultKindsOf(system);
-    const planned = planOf(system, seed).faults.filter(({ insteadOf }) => insteadOf === undefined);
+    const planned = planOf(system, seed).faults.filter(
+      ({ start }) => start.insteadOf === undefined,
+    );
     const killedAt = Math.max(
-      ...planned.filter(({ kind }) => kinds.get(kind).needs.includes('start')).map(({ at }) => at),
+      ...planned
+        .filter(({ kind }) => kinds.get(kind).needs.includes('start'))
+        .map(({ start }) => start.atMs),
     );
     const later = planned
-      .filter(({ at }) => at > killedAt)
+      .filter(({ start }) => start.atMs > killedAt)
       .map(({ kind }) => kind.split('-').at(-1));
     if (system.faults.length > 0)
       expect(later).toEqual(expect.arrayContaining(['reset', 'truncate', 'close']));
@@ -106,16 +110,20 @@ test('each of several services gets each kind of fault', () => {
     queue: redis({ replicas: 1 }),
     cache: redis({ replicas: 1 }),
   });
-  const wanted = system.faults.map(({ name }) => name).filter((name) => !/blackhole/.test(name));
+  const wanted = system.faults
+    .filter(({ name, occasion }) => occasion !== 'by-name' && !/blackhole/.test(name))
+    .map(({ name }) => name);
   for (const seed of ['1', '2', '3']) {
-    const planned = planOf(system, seed).faults.filter(({ insteadOf }) => insteadOf === undefined);
+    const planned = planOf(system, seed).faults.filter(
+      ({ start }) => start.insteadOf === undefined,
+    );
     expect(wanted.filter((name) => !planned.some(({ kind }) => kind === name))).toEqual([]);
   }
 });
 
 test('only a system with a database has kills after rare writes, and a failover just before its outage', () => {
   const hasRareKills = (system) =>
-    planOf(system, '1').faults.some(({ when }) => when?.act === 'service-write');
+    planOf(system, '1').faults.some(({ start }) => start.on === 'write');
   expect(systems.map(hasRareKills)).toEqual([false, true, true, false]);
   expect(planOf(systems[1], '1').faults.at(-2).kind).toBe('db-failover');
 });

@@ -11,6 +11,7 @@ import { inNewTurn } from '../../src/harness/world/programs/simulate.ts';
 import type { SimulationRun } from '../../src/jobs/engine/engine.ts';
 import { programEngine } from '../../src/jobs/engine/program-engine.ts';
 import { blocksIn, patched, readPage } from '../support/cli/snippets.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 
 const root = join(import.meta.dirname, '../..');
 const [naive = '', testFile = '', diff = ''] = blocksIn(readPage('docs/zookeeper/application.md'))
@@ -39,20 +40,18 @@ async function run(program: string): Promise<SimulationRun> {
   const faults = [
     {
       id: 'f1',
-      at: 500,
       kind: 'zk-lose-reply',
       target: { nodes: [1, 2, 3] },
       params: {},
-      heal: { after: 100 },
+      ...timed(500, 100),
     },
     {
       id: 'f2',
-      at: 2000,
       kind: 'zk-expire',
       target: { pick: 'leader' },
       params: {},
-      heal: { after: 2000 },
-      failover: { withinMs: 20_000, leaderlessMs: 0 },
+      ...timed(2000),
+      end: { on: 'failover', afterMs: 2000, withinMs: 20_000, leaderlessMs: 0 },
     },
   ] as const;
   return inNewTurn(() =>

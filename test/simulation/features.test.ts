@@ -8,6 +8,7 @@ import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { portfolioPlans } from '../../src/jobs/plans/portfolio.ts';
 import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
 import { workloads } from '../../workloads/index.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 
 const counter = workloads.get('counter');
 // Without the tuning, so that a new threshold changes none of these runs.
@@ -47,11 +48,10 @@ function changing(way: string, nodes = 3) {
   const plan = generatePlan({ ...options, nodes, nemesis: ['reconfig'] });
   const fault = {
     id: 'f1',
-    at: 300,
     kind: 'reconfig',
     target: { pick: 'leader' },
     params: { way },
-    heal: { after: 1500 },
+    ...timed(300, 1500),
   };
   return { ...plan, faults: [fault] };
 }
@@ -174,11 +174,10 @@ test('a server that is cut off may acknowledge writes only if its weight is a qu
   const drawn = generatePlan({ ...options, nodes: 3 });
   const cut = {
     id: 'f1',
-    at: 100,
     kind: 'partition-one',
     target: { nodes: [3] },
     params: {},
-    heal: { after: 1500 },
+    ...timed(100, 1500),
   };
   const plan = {
     ...drawn,

@@ -12,6 +12,7 @@ import { defaultParams } from '../../src/systems/maelstrom/params.ts';
 import { makeWorkloads } from '../../src/systems/maelstrom/workloads/index.ts';
 import { counter } from '../../workloads/counter/workload.ts';
 import { registryDiscovery } from '../../workloads/discovery/registry-workload.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 import { fileOf } from '../support/harness/zookeeper-applications.ts';
 import { pairs } from '../support/maelstrom/nodes.ts';
 import { simulatedWorkload } from '../support/programs/test-files.ts';
@@ -65,15 +66,18 @@ test.each<[string, () => Workload | Promise<Workload>]>([
 
 describe.each<[string, Partial<PlanFault>]>([
   ['drawn', {}],
-  ['waiting for service', { at: 150, servingWithinMs: 9000 }],
-  ['scripted', { isScripted: true }],
-  ['held for a failover', { failover: { withinMs: 9000, leaderlessMs: 100 } }],
+  ['waiting for service', { start: { on: 'time', atMs: 150, servingWithinMs: 9000 } }],
+  ['scripted', { start: { on: 'script', atMs: 1200 }, end: { on: 'script', afterMs: 400 } }],
+  [
+    'held for a failover',
+    { end: { on: 'failover', afterMs: 400, withinMs: 9000, leaderlessMs: 100 } },
+  ],
 ])('a later fault that is %s', (_, members) => {
-  const kill = { kind: 'kill', target: { nodes: [1] }, params: {}, heal: { after: 400 } };
+  const kill = { kind: 'kill', target: { nodes: [1] }, params: {} };
   const faults = [
-    { ...kill, id: 'early', at: 100 },
-    { ...kill, id: 'waiting for its lane', at: 140 },
-    { ...kill, id: 'late', at: 1200, ...members },
+    { ...kill, id: 'early', ...timed(100, 400) },
+    { ...kill, id: 'waiting for its lane', ...timed(140, 400) },
+    { ...kill, id: 'late', ...timed(1200, 400), ...members },
   ];
   const plan = { ...planOf(counter), faults };
 

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { startingAt } from '../../src/harness/plan/plan-fault.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { parsePlan } from '../../src/harness/store/plan-file.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -11,7 +12,7 @@ const plan = parsePlan(readFileSync(file, 'utf8'), 'lock-stuck.plan.json');
 /** On these slow disks a killed server needs seconds to join again. The next kill must not cost the quorum. */
 function runStretched(factor: number) {
   const stretch = (ms = 0) => Math.round(factor * ms);
-  const faults = plan.faults.map((fault) => ({ ...fault, at: stretch(fault.at) }));
+  const faults = plan.faults.map((fault) => startingAt(fault, stretch(fault.start.atMs)));
   const knobs = { ...plan.knobs, timeLimitMs: stretch(plan.knobs.timeLimitMs) };
   const lock = workloads.get('lock') as Workload;
   return runSimulated({ ...plan, faults, knobs }, lock, { now: () => Date.now(), commit: null });

@@ -33,8 +33,8 @@ function boundPlan(kind, pausesMs) {
     id: `c0-${index}`,
   }));
   const faults = ops.slice(1, pausesMs.length).map(({ id }, index) => ({
-    ...{ id: `f${index + 1}`, kind, during: id },
-    ...{ target: { pick: 'all' }, params: {}, heal: { after: 250 } },
+    ...{ id: `f${index + 1}`, kind, start: { on: 'operation', operation: id, atMs: 0 } },
+    ...{ target: { pick: 'all' }, params: {}, end: { on: 'time', afterMs: 250 } },
   }));
   return { ...plan, clients: [{ id: 0, ops }], faults };
 }
@@ -137,6 +137,6 @@ test('each fault begins with its operation, and the plan also passes in simulati
   expect(stops).toEqual(['server 1 dead', 'server 1 dead (planned as a clean stop)']);
   const begunNs = (id) => recording.history.find(({ op }) => op === id).time;
   expect(result.faults.map(({ requested }) => requested)).toEqual(
-    plan.faults.map(({ during, at = 0 }) => begunNs(during) + at * 1e6),
+    plan.faults.map(({ start }) => begunNs(start.operation) + start.atMs * 1e6),
   );
 });

@@ -11,6 +11,7 @@ import { type Draw, planOf } from '../../src/systems/zookeeper/scenarios/job-sce
 import { workloads } from '../../workloads/index.ts';
 import { protocol } from '../../workloads/protocol/workload.ts';
 import { register } from '../../workloads/register/workload.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 import { toldOf } from '../support/harness/told.ts';
 
 const draw: Draw = { seed: '1', workloads, world: 'simulation' };
@@ -56,9 +57,7 @@ test.each([
   const settings = { tickTimeMs: 200, syncLimit: 5 };
   const size = { nodes: 3, concurrency: 3, timeLimitMs: 3500, calm: 4 };
   const plan = generatePlan({ ...draw, ...size, settings, workload: register, nemesis: [] });
-  const faults = [
-    { id: 'f1', at: 300, kind: 'pause', target: { pick }, params: {}, heal: { after: 3000 } },
-  ];
+  const faults = [{ id: 'f1', kind: 'pause', target: { pick }, params: {}, ...timed(300, 3000) }];
   const { checks } = run({ ...plan, faults }, register, { syncLimit });
   expect(checks.find(({ checker }) => checker === 'silent-partners')?.summary).toMatch(sentence);
 });
@@ -95,7 +94,7 @@ test('a reconfiguration without a password is accepted only where the plan skips
   const change = { kind: 'reconfig', target: { nodes: [1] }, params: { way: 'leave' } };
   const sentenceWith = (skipsAcl: number): string => {
     const cluster = { ...drawn.cluster, changesMembers: 1, skipsAcl };
-    const faults = [{ ...change, id: 'f1', at: 300, heal: { after: 500 } }];
+    const faults = [{ ...change, id: 'f1', ...timed(300, 500) }];
     return run({ ...drawn, cluster, faults }, workload, { skipsAcl: true }).reasons.join();
   };
   expect(sentenceWith(0)).toContain('not refused with NoAuth');

@@ -14,6 +14,7 @@ import {
   operationsOf,
   planClients,
 } from '../../workloads/shared/operations.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 
 const NAMES = ['1', '2', '3'];
 
@@ -65,8 +66,8 @@ function run(): RunOutcome {
     ...{ timeLimitMs: 10_000, world: 'simulation' },
   });
   const alone: PlanFault = {
-    ...{ id: 'f1', at: 1000, kind: 'partition-one', target: { pick: 'leader' }, params: {} },
-    heal: { after: 8000 },
+    ...{ id: 'f1', kind: 'partition-one', target: { pick: 'leader' }, params: {} },
+    ...timed(1000, 8000),
   };
   const cluster = { ...plan.cluster, readOnlyMode: 1 };
   return runSimulated({ ...plan, cluster, faults: [alone] }, reading, {

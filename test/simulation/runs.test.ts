@@ -16,6 +16,7 @@ import { type FailedRun, shrinkPlan, signatureOf } from '../../src/harness/shrin
 import { canBeSimulated } from '../../src/jobs/plans/other-world.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 import { sized } from '../support/setup/size.ts';
 import { crashingAtCommit, spinning, unreachable, withoutFlush } from './broken-servers.ts';
 
@@ -158,8 +159,8 @@ describe('a harness that cannot be trusted says so', () => {
 
   test('a fault that no server was left for was not exercised', () => {
     const plan = planOf('counter', ['none']);
-    const fault = { id: 'f1', at: 500, kind: 'kill', target: { nodes: [] }, params: {} } as const;
-    const outcome = run({ ...plan, faults: [{ ...fault, heal: 'final' }] });
+    const fault = { id: 'f1', kind: 'kill', target: { nodes: [] }, params: {} } as const;
+    const outcome = run({ ...plan, faults: [{ ...fault, ...timed(500) }] });
     expect(outcome.result.verdict).toBe('not-exercised');
   });
 

@@ -9,6 +9,7 @@ import { readServerDisk } from '../../src/systems/zookeeper/facts/disk-evidence.
 import { tunedConfig } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { tune } from '../../src/systems/zookeeper/nodes/tuning.ts';
 import { workloads } from '../../workloads/index.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 
 const workload = workloads.get('unique-ids') as Workload;
 const base = generatePlan({
@@ -22,7 +23,7 @@ const base = generatePlan({
 });
 
 function fault(kind: string, node: number, params: PlanFault['params'] = {}): PlanFault {
-  return { id: 'f1', at: 700, kind, target: { nodes: [node] }, params, heal: { after: 600 } };
+  return { id: 'f1', kind, target: { nodes: [node] }, params, ...timed(700, 600) };
 }
 
 /** Runs a plan that must pass, and returns what its last server has left. */

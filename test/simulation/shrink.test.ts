@@ -10,6 +10,7 @@ import { simulationTestbed } from '../../src/jobs/engine/testbed.ts';
 import { failingSimulation } from '../../src/jobs/tasks/shrink.ts';
 import { shrinkInSimulation } from '../../src/jobs/tasks/shrink-plan.ts';
 import { counter } from '../../workloads/counter/workload.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 
 let context: RunContext;
 
@@ -28,8 +29,8 @@ function planOf(workload: string): Plan {
     ...size,
   });
   const faults = ['kill', 'pause'].map((kind, index) => ({
-    ...{ id: kind, kind, at: 100 + 500 * index },
-    ...{ target: { nodes: [1] }, params: {}, heal: { after: 100 } },
+    ...{ id: kind, kind, ...timed(100 + 500 * index, 100) },
+    ...{ target: { nodes: [1] }, params: {} },
   }));
   return { ...drawn, workload, faults };
 }

@@ -17,6 +17,7 @@ import { TraceHash } from '../../src/harness/world/simulation/trace-hash.ts';
 import type { Endpoint } from '../../src/server/link/link-core.ts';
 import type { Deployment } from '../../src/systems/zookeeper/service/deployment.ts';
 import { zookeeper as system } from '../../src/systems/zookeeper/system.ts';
+import { timed } from '../support/harness/fault-timing.ts';
 
 const SESSION_MS = 10_000;
 const seed = '5eed';
@@ -32,7 +33,8 @@ function strike(kind: string, node = 1, isInert = false) {
     while (!isDone() && queue.nowUs < 100e6) queue.take(Infinity)?.();
   };
   const [service, used, starts] = [zookeeper(), new UsedServices(), [] as unknown[]];
-  used.simulate({ zk: service }, new SimulatedServiceSite(stage), (error) => starts.push(error));
+  const group = () => ({ place: { kind: 'simulated', cores: new SimulatedServiceSite(stage) } });
+  perform(used.start({ zk: service }, {}, [1, 2], group), (result) => starts.push(result));
   runUntil(() => starts.length > 0);
   expect(starts).toEqual([undefined]);
 
@@ -70,11 +72,10 @@ function strike(kind: string, node = 1, isInert = false) {
   const params = { delayMs: 200, mode: 'leader' };
   const fault = {
     id: 'f1',
-    at: 2000,
     kind,
     target: { nodes: [node] },
     params,
-    heal: { after: 500 },
+    ...timed(2000, 500),
   };
   const plan = {
     seed,

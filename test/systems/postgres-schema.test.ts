@@ -3,7 +3,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { postgres } from '../../src/api/services.ts';
-import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
+import { startLoneServices } from '../../src/systems/services/lone-services.ts';
 import { runScript } from '../../src/systems/services/postgres-script.ts';
 
 const SCHEMA = `CREATE TYPE state AS ENUM ('new');
@@ -17,22 +17,17 @@ const SCHEMA = `CREATE TYPE state AS ENUM ('new');
   CREATE FUNCTION total() RETURNS BIGINT LANGUAGE sql BEGIN ATOMIC SELECT count(*) FROM orders; END;
   ALTER TABLE orders OWNER TO shop;
   CREATE DATABASE other`;
-const used = new UsedServices();
+let used;
 const server = (name) => used.get(name);
 const output = async (program, name, ...args) =>
   (await promisify(execFile)(program, [...args, server(name).accessOf(1).directUrl])).stdout;
 
-beforeAll(() => {
-  const run = { seed: '1', cluster: { nodes: 1 }, print() {}, nowUs: () => 0, isOver: () => false };
-  return used.start(
-    {
-      first: postgres({ schema: SCHEMA }),
-      second: postgres({ schema: 'CREATE DATABASE shop;\n\\connect shop' }),
-    },
-    '127.0.0.1',
-    1,
-    run,
-  );
+beforeAll(async () => {
+  const uses = {
+    first: postgres({ schema: SCHEMA }),
+    second: postgres({ schema: 'CREATE DATABASE shop;\n\\connect shop' }),
+  };
+  used = (await startLoneServices(uses, { nodes: 1 })).services;
 });
 afterAll(() => used.stop());
 
@@ -40,7 +35,7 @@ test('a dump gives the same database on a server that lacks its tables and its r
   const dumpOf = async (name, ...flags) =>
     (await output('pg_dump', name, ...flags)).replace(/(?<=^\\(un)?restrict ).*/gm, 'key');
   expect(server('second').accessOf(1).url).toMatch(/\/shop$/);
-  await runScript(server('second'), `\\connect shop\n${await dumpOf('first', '--clean')}`);
+  await runScript(server('second').direct, `\\connect shop\n${await dumpOf('first', '--clean')}`);
   expect(await dumpOf('second')).toBe(await dumpOf('first'));
   expect(await output('psql', 'second', '-Atc', 'SELECT total()')).toBe('2\n');
 });
@@ -51,7 +46,7 @@ test.each([
   'SET transaction_timeout = 0;\nCREATE SCHEMA public;',
 ])('the dump %j loads without its header', async (dump) => {
   const script = `${dump}\nCREATE TABLE public.loaded (id INT);`;
-  await runScript(server('first'), script);
+  await runScript(server('first').direct, script);
   expect(await output('psql', 'first', '-Atc', 'DROP TABLE loaded')).toBe('DROP TABLE\n');
 });
 
@@ -70,7 +65,7 @@ test.each([
   ['SELECT 1 \\gexec', '\\gexec is a command of psql'],
   ['\\restrict a\n\\c other', 'is not allowed after \\restrict'],
 ])('%j fails %s', async (script, text) => {
-  await expect(runScript(server('first'), script)).rejects.toThrow(text);
+  await expect(runScript(server('first').direct, script)).rejects.toThrow(text);
 });
 
 const STATE = `SELECT string_agg(relname || ':' || relowner::regrole, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = 'public'::regnamespace`;
@@ -87,22 +82,22 @@ test.each([
     .accessOf(1)
     .directUrl.replace(/postgres$/, 'compared');
   const psql = (input, ...args) =>
-    `${execFileSync('psql', ['-XAtq', '-v', 'ON_ERROR_STOP=1', url, ...args], { input, stdio: 'pipe', env: { ...process.env, PGPASSWORD: server('first').password } })}`;
+    `${execFileSync('psql', ['-XAtq', '-v', 'ON_ERROR_STOP=1', url, ...args], { input, stdio: 'pipe', env: { ...process.env, PGPASSWORD: server('first').direct.password } })}`;
   const reset = `DROP DATABASE IF EXISTS compared WITH (FORCE); CREATE DATABASE compared;
-    ALTER ROLE shop PASSWORD '${server('first').password}';`;
-  await runScript(server('first'), reset);
+    ALTER ROLE shop PASSWORD '${server('first').direct.password}';`;
+  await runScript(server('first').direct, reset);
   psql(script);
   const wanted = psql(STATE);
   await runScript(
-    server('first'),
+    server('first').direct,
     `${reset} ALTER ROLE shop PASSWORD 'unknown';\n\\c compared;\n${script}`,
   );
   expect([wanted, psql(STATE)]).toEqual([expect.stringContaining('a:'), wanted]);
 });
 
 test('a real server needs the password of its url, also if the schema sets another', async () => {
-  const { host, port } = server('first');
-  await runScript(server('first'), "ALTER ROLE postgres PASSWORD 'known'");
+  const { host, port } = server('first').direct;
+  await runScript(server('first').direct, "ALTER ROLE postgres PASSWORD 'known'");
   await expect(runScript({ host, port, password: 'known' }, '')).rejects.toThrow(
     'password authentication failed',
   );

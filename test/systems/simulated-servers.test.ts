@@ -7,8 +7,8 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { simulate } from '../../src/api/harness.ts';
 import { postgres, redis, service } from '../../src/api/services.ts';
-import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import { Stepper } from '../../src/harness/world/stepped/stepper.ts';
+import { startLoneServices } from '../../src/systems/services/lone-services.ts';
 import { sized } from '../support/setup/size.ts';
 
 const [CASES, QUERY, WRITER, SESSIONS] = ['cases', 'query', 'writer', 'sessions'].map((name) =>
@@ -77,15 +77,8 @@ test.each(servers)(
 
 // Whether real processes meet in a narrow race depends on the host. The large size gives them enough rounds.
 test.each(servers)('real, $name has the same ones', async ({ make, answers }) => {
-  const used = new UsedServices();
+  const { services: used } = await startLoneServices({ db: make() }, { nodes: 1 });
   onTestFinished(() => used.stop());
-  await used.start({ db: make() }, '127.0.0.1', 1, {
-    seed: '1',
-    cluster: { nodes: 1 },
-    print() {},
-    nowUs: () => 0,
-    isOver: () => false,
-  });
   const names = Object.keys(answers);
   const { stdout } = await promisify(execFile)(
     process.execPath,

@@ -1,7 +1,6 @@
 /** The simulated rows of the tables of controls: sabotage never passes, and a correct system is never blamed. */
 import { describe, expect, test } from 'vitest';
 import { faultKinds } from '../../../src/harness/nemesis/faults.ts';
-import { REFUSALS, SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
 import {
   faultRows,
   hasDatabase,
@@ -11,6 +10,7 @@ import {
   WITHOUT_ROW,
 } from '../../support/controls/rows.ts';
 import { simulateRow } from '../../support/controls/run.ts';
+import { REFUSALS, SERVICE_FAULTS } from '../../support/controls/service-faults.ts';
 import { verdictRows } from '../../support/controls/verdict-rows.ts';
 import { sized } from '../../support/setup/size.ts';
 

@@ -3,6 +3,7 @@ import { parseRunOptions } from '../../../src/cli/shared/run-options.ts';
 import { generatePlan } from '../../../src/harness/generate/generator.ts';
 import { faultKindsOf } from '../../../src/harness/nemesis/faults.ts';
 import { signatureOf } from '../../../src/harness/shrink/shrink.ts';
+import { timed } from '../../support/harness/fault-timing.ts';
 import { shrinkSlowly } from '../../support/harness/shrink-slowly.ts';
 import { toldOf } from '../../support/harness/told.ts';
 import {
@@ -92,12 +93,12 @@ test.each([
 
 test('a silence is healed while a call is open', async () => {
   const { plan } = await runOf('times-out', { timeLimitMs: 1 });
-  const pause = { id: 'f', at: 100, kind: 'db-pause', target: { nodes: [1] }, params: {} };
+  const pause = { id: 'f', ...timed(100), kind: 'db-pause', target: { nodes: [1] }, params: {} };
   // The call has timed out at the planned end, and its client pauses.
   const ops = [200, 1500, 3000].map((at) => ({ id: `c${at}`, at, f: 'echo', value: at }));
   const { result } = await (await planSimulator(ECHOES, 'times-out'))({
     ...{ ...plan, clients: [{ id: 0, ops }], knobs: { ...plan.knobs, timeLimitMs: 4000 } },
-    faults: [{ ...pause, endsInCall: true, heal: { after: 1200 } }],
+    faults: [{ ...pause, end: { on: 'time', afterMs: 1200, endsInCall: true } }],
   });
   const [{ applied, healed }] = result.faults;
   expect((healed - applied) / 1e6).toBeGreaterThan(1400);

@@ -2,9 +2,9 @@
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../../src/harness/generate/generator.ts';
-import { SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
 import { runSimulated } from '../../../src/harness/run/one-run.ts';
 import { counter } from '../../../workloads/counter/workload.ts';
+import { SERVICE_FAULTS } from '../../support/controls/service-faults.ts';
 import { simulatorOf, withoutIdleTime } from '../../support/programs/test-files.ts';
 import { LISTS } from '../../support/stacks/run.ts';
 

@@ -17,8 +17,8 @@
  */
 import { prngStream } from '../../../src/base/prng.ts';
 import { faultKinds } from '../../../src/harness/nemesis/faults.ts';
-import { REFUSALS, SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
 import { sized } from '../setup/size.ts';
+import { REFUSALS, SERVICE_FAULTS } from './service-faults.ts';
 
 const FAILURES = ['throws', 'hangs'];
 const OF_READS = [...FAILURES, 'returns nothing', 'returns an old value'];

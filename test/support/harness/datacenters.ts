@@ -13,6 +13,7 @@ import { electionBoundMs } from '../../../src/server/core/zab/election/fast-lead
 import type { JournalRecord } from '../../../src/systems/zookeeper/contract/journal/journal.ts';
 import { ensembleOf } from '../../../src/systems/zookeeper/nodes/cluster.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { timed } from './fault-timing.ts';
 
 /** Milliseconds after the start of the workload. */
 export interface Outage {
@@ -56,11 +57,10 @@ export function dataCentresPlan(options: DataCentres): Plan {
     clients: plan.clients.map(({ id, ops }) => ({ id, ops: ops.map(slowed) })),
     faults: outages(plan).map(({ atMs, forMs, periodMs }, index) => ({
       id: `link-${index}`,
-      at: atMs,
       kind: 'partition-datacenters',
       target: { nodes: Array.from({ length: first }, (_, node) => node + 1) },
       params: { sites: 2, periodMs },
-      heal: { after: forMs },
+      ...timed(atMs, forMs),
     })),
   };
 }

@@ -9,11 +9,12 @@ import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
 import { runPlan } from '../../../src/harness/run/one-run.ts';
 import type { RealWorldOptions } from '../../../src/harness/world/real/real-world.ts';
 import { decidedResult } from '../harness/decided.ts';
+import { timed } from '../harness/fault-timing.ts';
 
 export const settings = { now: () => Date.now(), commit: null };
 
 const fault = (id: string, at: number, kind: string, node: number): PlanFault => {
-  return { id, at, kind, target: { nodes: [node] }, params: {}, heal: { after: 400 } };
+  return { id, kind, target: { nodes: [node] }, params: {}, ...timed(at, 400) };
 };
 
 /** One of the others is cut off from the keeper, which is killed twice. */

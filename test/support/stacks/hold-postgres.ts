@@ -1,20 +1,13 @@
 /** Starts a real PostgreSQL, injects the fault in its argument, and prints what the server had. It stops when its input ends. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import type { ServiceProgram } from '../../../src/harness/interfaces/service-program.ts';
-import type { ServiceRun } from '../../../src/harness/interfaces/used-services.ts';
+import { promised } from '../../../src/harness/support/promised.ts';
 import { processTree } from '../../../src/harness/world/real/process-state.ts';
+import { startLoneServices } from '../../../src/systems/services/lone-services.ts';
 import { postgres } from '../../../src/systems/services/postgres.ts';
 
-const run = {
-  name: 'db',
-  seed: '1',
-  cluster: { nodes: 1 },
-  print() {},
-  isOver: () => false,
-} as unknown as ServiceRun;
-const server = await postgres().start('127.0.0.1', 1, run);
-const { change } = server as unknown as ServiceProgram;
+const world = await startLoneServices({ db: postgres() });
+const [node] = world.services.get('db').servers.all();
 
 function read(pid: number, name: string): string {
   try {
@@ -30,7 +23,7 @@ const files = [...new Set(maps.match(/\/dev\/shm\/\S+/g))];
 const segment = /(\d+) +\/SYSV/.exec(maps)?.[1];
 
 const action = process.argv[2] as 'kill' | 'pause';
-await new Promise((done) => change({ action }, done));
+await promised(world.inject({ action, node }));
 console.log(JSON.stringify({ pids, files, segment }));
 await once(process.stdin.resume(), 'end');
-await server.stop?.();
+await world.services.stop();

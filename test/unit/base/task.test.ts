@@ -146,6 +146,32 @@ test('the error of a loser is not lost', () => {
   expect(log.at(-1)).toBe('1 failed no heal');
 });
 
+test('a cancelled task waits for the cleanup of its subtasks, and ends with their error', () => {
+  const { log, note, begin, drain, timers } = scene();
+  function* child(ms, error) {
+    try {
+      yield* forever();
+    } finally {
+      yield* sleep(timers, ms);
+      note('child');
+      if (error !== undefined) yield* until((_, fail) => fail(error));
+    }
+  }
+  function* parent(error) {
+    try {
+      yield* all([child(3), child(5, error)]);
+    } finally {
+      note('parent');
+    }
+  }
+  begin(parent()).cancel();
+  drain();
+  expect(log.splice(0)).toEqual(['3 child', '5 child', '5 parent', '5 cancelled ']);
+  begin(parent(new Error('no heal'))).cancel();
+  drain();
+  expect(log.slice(-2)).toEqual(['10 parent', '10 failed no heal']);
+});
+
 test('perform throws the error into the callback that resumed the task', () => {
   const { drain, after } = scene();
   perform(after(1, new Error('bug')), () => {});

@@ -27,7 +27,7 @@ test('a command gets the addresses of its node and of the first database of each
   });
   const uses = { main: { url: 'a' }, other: { url: 'b' }, cache: { url: 'c' } };
   const self = { node: 1, host: '127.0.0.1', ports: { http: 81 }, dial: {}, uses };
-  expect(nodes.program(self, [self])).toEqual({
+  expect(nodes.program(self, [self], { nodes: 1 })).toEqual({
     command: ['sh', '-c', 'npm start'],
     cwd: '.',
     environment: {

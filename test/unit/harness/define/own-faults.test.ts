@@ -18,6 +18,7 @@ import type { RunOutcome } from '../../../../src/harness/run/one-run.ts';
 import type { FailedRun } from '../../../../src/harness/shrink/shrink.ts';
 import { formatPlan, parsePlan } from '../../../../src/harness/store/plan-file.ts';
 import { NodeStarts } from '../../../../src/harness/world/shared/node-starts.ts';
+import { timed } from '../../../support/harness/fault-timing.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';
 import { shrinkSlowly } from '../../../support/harness/shrink-slowly.ts';
 
@@ -232,7 +233,7 @@ test.each([
     fault: { start: turn, heal: turn, verify: () => isOn },
     system: { role: async () => (isUp() ? 'equal' : undefined) },
   };
-  const common = { at: 0, target: { nodes: [2] }, params: {}, heal: { after: 500 } };
+  const common = { target: { nodes: [2] }, params: {}, ...timed(0, 500) };
   const faults = ['kill', 'drain'].map((kind) => ({ ...common, id: kind, kind }));
   const { result } = await cluster.run({ ...planOf(given), faults }, workloadOf(given, cluster));
   expect(result.sentence).toContain(text);

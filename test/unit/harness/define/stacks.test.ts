@@ -4,10 +4,10 @@ import { defineFault, defineSystem } from '../../../../src/api/harness.ts';
 import { postgres, redis, service } from '../../../../src/api/services.ts';
 import { runCheck } from '../../../../src/harness/define/function-check.ts';
 import {
-  excludeEachOther,
   faultKinds,
   faultKindsNamed,
   faultKindsOf,
+  mustWaitFor,
 } from '../../../../src/harness/nemesis/faults.ts';
 
 test.each([
@@ -31,14 +31,14 @@ test.each([
 ])("a file's own fault %s is what %s selects", (name, asked) => {
   const own = defineFault({ name, start() {}, verify: () => true });
   expect(faultKindsNamed(asked, faultKindsOf({ faults: [own] }))).toEqual([own]);
-  expect(excludeEachOther(own, faultKinds.get('lose-reply'))).toBe(true);
+  expect(mustWaitFor(own, faultKinds.get('lose-reply'))).toBe(true);
 });
 
 const composed = { compose: 'compose.yaml', nodes: ['a'], open() {} };
 
 test.each([
   [() => postgres({ version: 16 }), 'no option version'],
-  [() => redis({ faults: ['sleep'] }), 'faults must be'],
+  [() => redis({ faults: ['sleep'] }), 'faults of this service must be'],
   [() => service({}), 'program of service()'],
   [() => defineSystem({ ...composed, nodes: 3 }), 'names of different services'],
   [() => defineSystem({ ...composed, program() {} }), 'both `compose` and `program`'],

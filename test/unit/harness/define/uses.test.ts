@@ -45,7 +45,7 @@ test('an expiry waits for a new leader, and a partition between the nodes does n
     timeLimitMs: 10_000,
     world: 'process',
   });
-  expect(faults.filter(({ failover }) => failover)).toMatchObject([
+  expect(faults.filter(({ end }) => end.on === 'failover')).toMatchObject([
     { kind: 'zk-expire', target: { pick: 'leader' } },
   ]);
 });

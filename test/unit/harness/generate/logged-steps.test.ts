@@ -12,8 +12,8 @@ test('strikes the server whose log shows the step, at that moment', () => {
   const shape = { nemesis: [], nodes: 3, concurrency: 2, timeLimitMs: 3000 };
   const drawn = generatePlan({ ...shape, seed: '5eed', workload, world: 'simulation' });
   const fault: PlanFault = {
-    ...{ id: 'f1', at: 0, kind: 'kill', params: {}, heal: { after: 500 } },
-    when: { act: 'Logged', nth: 1 },
+    ...{ id: 'f1', kind: 'kill', params: {}, end: { on: 'time', afterMs: 500 } },
+    start: { on: 'event', atMs: 0, when: { act: 'Logged', nth: 1 } },
     target: { pick: 'reporter' },
   };
   const plan: Plan = { ...drawn, faults: [fault] };

@@ -3,6 +3,7 @@ import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
 import { redis } from '../../../../src/api/services.ts';
 import { faultNotes } from '../../../../src/harness/judge/fault-notes.ts';
 import { goalsOf, workAtStake } from '../../../../src/harness/judge/goals.ts';
+import { timed } from '../../../support/harness/fault-timing.ts';
 
 const plan = { cluster: { nodes: 2 }, clients: [{}] };
 const faultOf = (kind, nodes) => ({
@@ -34,9 +35,9 @@ test('a pass names what one of several services did not get', () => {
   const system = defineSystem({ name: 'a', ports: { a: 1 }, uses, program() {}, open() {} });
   const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
   const planned = [
-    { id: '1', kind: 'db-kill', params: {}, heal: { after: 20_000 } },
-    { id: '2', kind: 'queue-kill', params: {}, heal: { after: 500 } },
-    { id: '3', kind: 'queue-sigterm', params: {}, heal: { after: 50 } },
+    { id: '1', kind: 'db-kill', params: {}, ...timed(0, 20_000) },
+    { id: '2', kind: 'queue-kill', params: {}, ...timed(0, 500) },
+    { id: '3', kind: 'queue-sigterm', params: {}, ...timed(0, 50) },
   ];
   const faults = planned.map(({ id, kind }) => ({
     ...faultOf(kind, []),
@@ -70,7 +71,7 @@ test('a pass names the connection faults that clients from `open` have escaped',
 test('the goal of a fault that overlapped no operation says so', () => {
   const system = defineSystem({ name: 'a', ports: { a: 1 }, program() {}, open() {} });
   const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
-  const faults = [{ ...faultOf('kill', [1]), overlappedOperations: 0, params: {} }];
+  const faults = [{ ...faultOf('kill', [1]), overlappedOperations: 0, params: {}, ...timed(0) }];
   const evidence = { plan: { ...plan, clients: [], final: {}, faults }, history: [], faults };
   expect(goalsOf(workload, { history: [], faults }, evidence)).toContainEqual({
     name: 'fault kill verified and met operations',
@@ -91,7 +92,12 @@ test('a fault that cannot apply to a service is left out, unless no fault has me
   const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
   const missed = { kind: 'db-power-loss', isMissed: true, evidence: 'db had written nothing' };
   const missedGoals = (faults) => {
-    const evidence = { plan: { ...plan, clients: [], final: {}, faults }, history: [], faults: [] };
+    const planned = faults.map((fault) => ({ ...fault, ...timed(0) }));
+    const evidence = {
+      plan: { ...plan, clients: [], final: {}, faults: planned },
+      history: [],
+      faults: [],
+    };
     const goals = goalsOf(workload, { history: [], faults }, evidence);
     return goals.filter(({ isOwed, count }) => isOwed && count === 0).length;
   };

@@ -155,7 +155,7 @@ test('some gaps last until clients succeed again', async () => {
     expect.stringMatching(/^two leaders at the same time were not checked/),
   ]);
   const waiting = result.faults.filter(({ id }) =>
-    plan.faults.some((one) => one.id === id && one.servingWithinMs),
+    plan.faults.some((one) => one.id === id && one.start.servingWithinMs),
   );
   expect(waiting.length).toBeGreaterThan(2);
   for (const { requested } of waiting) {

@@ -4,12 +4,11 @@ import { narrow, withFaults, withThreeTries } from '../../../../src/harness/shri
 
 const fault = (id, at, after, more = {}) => ({
   id,
-  at,
   kind: id[0],
   target: { nodes: [1] },
   params: {},
-  heal: { after },
-  ...more,
+  start: { on: 'time', atMs: at, ...more },
+  end: { on: 'time', afterMs: after },
 });
 
 const plan = {
@@ -34,13 +33,13 @@ const plan = {
 
 /** The failure shows at this second of the plan, or else just after the last fault. */
 function runOf({ faults }, second) {
-  const records = faults.map(({ id, kind, at, heal }) => ({
+  const records = faults.map(({ id, kind, start: { atMs: at }, end }) => ({
     id,
     kind,
     nodes: [1],
     requested: at * 1e6,
     applied: at * 1e6,
-    healed: (at + heal.after) * 1e6,
+    healed: (at + end.afterMs) * 1e6,
   }));
   const time = second === undefined ? (records.at(-1)?.healed ?? 0) + 1 : second * 1e9;
   const anomalies = [{ kind: 'k', message: 'm', entries: [], nodes: [1], time }];
@@ -83,24 +82,28 @@ test('it finds two needed faults of different kinds, in a run of a few seconds',
 });
 
 test('a long outage becomes as short as it may be, and keeps the silence before it', () => {
-  const { plan: found } = narrowed(78, ({ faults }) => faults[0]?.heal.after >= 3000);
-  expect(found.faults).toMatchObject([{ id: 'o1', at: 2600, heal: { after: 4000 } }]);
+  const { plan: found } = narrowed(78, ({ faults }) => faults[0]?.end.afterMs >= 3000);
+  expect(found.faults).toMatchObject([{ id: 'o1', start: { atMs: 2600 }, end: { afterMs: 4000 } }]);
   expect(found.phases[1]).toEqual({ at: 1000, load: 'light', silentMs: 3600 });
 });
 
 test('a substitute runs by itself, and a fault that is bound to an operation keeps the time to reach it', () => {
   const faults = [
     fault('r1', 100, 300, { insteadOf: 'x' }),
-    fault('b1', 0, 300, { during: '800' }),
+    fault('b1', 0, 300, { on: 'operation', operation: '800' }),
   ];
   const found = withFaults({ ...plan, faults }, faults);
-  expect(found.faults.some(({ insteadOf }) => insteadOf)).toBe(false);
+  expect(found.faults.some(({ start }) => start.insteadOf)).toBe(false);
   expect(found.clients[0].ops).toHaveLength(900);
 });
 
 test('a single fault gets three tries in a row, and several faults get none', () => {
   const { faults, knobs } = withThreeTries(withFaults(plan, [plan.faults[2]]));
-  expect(faults.map(({ id, at }) => `${id} ${at}`)).toEqual(['r1 1100', 'r1.1 2400', 'r1.2 3700']);
+  expect(faults.map(({ id, start }) => `${id} ${start.atMs}`)).toEqual([
+    'r1 1100',
+    'r1.1 2400',
+    'r1.2 3700',
+  ]);
   expect(knobs.timeLimitMs).toBe(5000);
   expect(withThreeTries(plan)).toBeUndefined();
 });

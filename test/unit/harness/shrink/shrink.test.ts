@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { RunResult } from '../../../../src/harness/interfaces/result.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import { type FailedRun, shrinkPlan } from '../../../../src/harness/shrink/shrink.ts';
+import { timed } from '../../../support/harness/fault-timing.ts';
 
 function planOf(faults: number, clients: number, ops: number): Plan {
   return {
@@ -35,11 +36,10 @@ function planOf(faults: number, clients: number, ops: number): Plan {
     })),
     faults: Array.from({ length: faults }, (_, index) => ({
       id: `f${index}`,
-      at: index * 100,
       kind: 'kill',
       target: { pick: 'any' },
       params: {},
-      heal: 'final',
+      ...timed(index * 100),
     })),
     final: { settleMs: 100, timeoutMs: 1000 },
   };

@@ -59,7 +59,7 @@ describe('plans', () => {
       [1, 2, 3, 4].flatMap((seed) => {
         const other = { seed: `${seed}`, world: 'namespace' as const, nemesis: ['kill', 'pause'] };
         const drawn = { ...options, ...other, ...(system === undefined ? {} : { system }) };
-        return generatePlan(drawn).faults.flatMap(({ when }) => when?.act ?? []);
+        return generatePlan(drawn).faults.flatMap(({ start }) => start.when?.act ?? []);
       });
     const logged = Object.values(observerOf(options.workload.system, 'logs').steps);
     expect(actsOf('apache')).not.toEqual([]);

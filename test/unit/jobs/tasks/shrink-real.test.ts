@@ -1,14 +1,14 @@
 /** The statistical oracles, with real runs replaced by a rule. */
 import { expect, test } from 'vitest';
 import { shrinkForReal } from '../../../../src/jobs/tasks/shrink-real.ts';
+import { timed } from '../../../support/harness/fault-timing.ts';
 
 const faultAt = (kind, at) => ({
   id: kind,
   kind,
-  at,
   target: { nodes: [1] },
   params: {},
-  heal: { after: 300 },
+  ...timed(at, 300),
 });
 
 const whole = {
@@ -22,7 +22,7 @@ const kindsOf = ({ faults }) => faults.map(({ kind }) => kind).join(' ');
 const operationsOf = ({ clients }) => clients.flatMap(({ ops }) => ops.map(({ id }) => id));
 
 function runOf(plan, isFailed) {
-  const faults = plan.faults.map(({ id, kind, at }) => ({
+  const faults = plan.faults.map(({ id, kind, start: { atMs: at } }) => ({
     id,
     kind,
     nodes: [1],

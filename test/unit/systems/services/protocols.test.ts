@@ -4,12 +4,10 @@ import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { Breaks } from '../../../../src/harness/interfaces/breaks.ts';
-import { MessageRecorder } from '../../../../src/harness/messages/message-trace.ts';
 import { StreamParser } from '../../../../src/harness/messages/wire-tap/stream-parser.ts';
 import { LinkProxy } from '../../../../src/harness/world/real/link-proxy.ts';
 import { MOST_REQUESTS, readerOf } from '../../../../src/systems/services/description.ts';
 import { postgresProtocol } from '../../../../src/systems/services/postgres-protocol.ts';
-import { follower } from '../../../../src/systems/services/real-links.ts';
 import { redisProtocol } from '../../../../src/systems/services/redis-protocol.ts';
 
 beforeEach(() => void vi.stubEnv('CI', ''));
@@ -156,8 +154,10 @@ test('a frequent write does not use up the turns of another', () => {
   expect(taken).toEqual([true, false, true]);
 });
 
-const followerOf = (protocol) =>
-  follower(protocol, 1, { name: 'db', recorder: new MessageRecorder(), nowUs: () => 0 }, () => {});
+function followerOf(protocol) {
+  const read = readerOf(protocol);
+  return (direction, chunk) => read(chunk, direction === 'forward');
+}
 
 test.each([
   ['PostgreSQL', postgresProtocol, frame('', '\0\x03\0\0\0'), frame('S', ''), frame('Z', 'I')],

@@ -1,6 +1,6 @@
 /** Each upgrade converts what an earlier release stored, and leaves the present format as it is. */
 import { expect, test } from 'vitest';
-import { planHash } from '../../../../../src/harness/plan/plan-hash.ts';
+import { canonicalJson, planHash, textHash } from '../../../../../src/harness/plan/plan-hash.ts';
 import { upgradeHistory } from '../../../../../src/harness/store/migrations/history.ts';
 import { upgradeJob, upgradeRow } from '../../../../../src/harness/store/migrations/job.ts';
 import { upgradePlan } from '../../../../../src/harness/store/migrations/plan.ts';
@@ -14,12 +14,41 @@ const BUG_FIRST = 'With the planted bugs a, b: Two led: 1 and 2.';
 const BUG_LAST = 'Two led: 1 and 2. (with the planted bugs a, b)';
 
 test('both versions of a plan file give the same plan, with its hash', () => {
-  const plan = { v: 1, seed: '5eed', trunkSeed: '1' };
+  const plan = { v: 1, seed: '5eed', trunkSeed: '1', faults: [] };
   const newer = upgradePlan({ ...plan, v: 2, umpireVersion: '0.2.0+a' });
   expect(upgradePlan(plan)).toEqual({ plan, umpireVersion: null });
   expect(newer).toEqual({ plan, umpireVersion: '0.2.0+a' });
   expect(planHash(newer.plan)).toBe(planHash(plan));
 });
+
+const after = { heal: { after: 5 } };
+const when = { act: 'Commit', nth: 2, withinMs: 9 };
+
+test.each([
+  [{ at: 0, ...after }, 'time', 'time'],
+  [{ at: 3, servingWithinMs: 7, insteadOf: 'e', stopsClock: true, heal: 'final' }, 'time', 'final'],
+  [{ during: 'c0-1', endsInCall: true, ...after }, 'operation', 'time'],
+  [{ during: 'c0-1', at: 3, when, ...after }, 'event', 'time'],
+  [{ at: 3, when, branch: 'b', takeoverMs: 8, endsInCall: true, ...after }, 'event', 'takeover'],
+  [
+    { at: 3, when: { act: 'service-write', nth: 1, withinMs: 9, write: 'w' }, ...after },
+    'write',
+    'time',
+  ],
+  [{ at: 3, failover: { withinMs: 8, leaderlessMs: 0 }, ...after }, 'time', 'failover'],
+  [{ at: 3, isScripted: true, ...after }, 'script', 'script'],
+])(
+  'the fault %j of version 3 starts on %s and ends on %s, and its plan keeps its hash',
+  (timing, start, end) => {
+    const stored = {
+      v: 1,
+      faults: [{ id: 'f', kind: 'kill', target: { nodes: [1] }, params: {}, ...timing }],
+    };
+    const { plan } = upgradePlan({ ...stored, v: 3 });
+    expect(plan.faults).toMatchObject([{ start: { on: start }, end: { on: end } }]);
+    expect(planHash(plan)).toBe(textHash(canonicalJson(stored)));
+  },
+);
 
 test.each([
   [{ type: 'fail', error: 'BadVersion' }, true],
