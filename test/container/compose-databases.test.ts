@@ -51,6 +51,12 @@ async function testFile(faults: readonly string[], forMs = 400): Promise<string>
     networks: [default, back]
     volumes: ['./app.cjs:/app.cjs:ro', '${modules}']
     deploy: { replicas: 2 }
+  worker:
+    image: docker.io/library/${image}
+    command: node /worker.cjs
+    environment: { PGHOST: db, CRASH: }
+    networks: [default, back]
+    volumes: ['./worker.cjs:/worker.cjs:ro']
 networks: { back: { internal: true } }
 secrets: { password: { file: password } }`,
   );
@@ -70,6 +76,7 @@ test('a correct application passes the errors of both databases, and the pass na
   const faults = [
     ...['read-only', 'cancel', 'terminate', 'full', 'kill'].map((fault) => `db-${fault}`),
     ...['read-only', 'terminate', 'full'].map((fault) => `cache-${fault}`),
+    'worker-kill',
   ];
   const { output, run, verified } = await runStack(
     await testFile(faults),
@@ -78,7 +85,7 @@ test('a correct application passes the errors of both databases, and the pass na
   );
   expect(output).toContain('✓ PASS');
   expect(verified().map(({ kind }) => kind)).toEqual(faults);
-  expect(run.readResult().environment.servers).toBe('1: api, 2: api');
+  expect(run.readResult().environment.servers).toBe('1: api, 2: api, 3: worker');
   expect(output).toMatch(/db got no db-power-loss[^,]*,[^,]*$/m);
   expect(output).toContain('no cache-kill or cache-sigterm');
 });
@@ -100,6 +107,16 @@ test('an order that a read-only server refused is lost, and the data of both dat
     .filter((path) => readFileSync(path).includes('sesame'));
   expect(withPassword).toEqual([]);
   expect(output).not.toContain('sesame');
+});
+
+test('the crash of a worker is a violation', async () => {
+  const environment = { ...COMPOSE, CRASH: '1' };
+  const { output } = await runStack(
+    await testFile(['worker-pause']),
+    '--concurrency 2',
+    environment,
+  );
+  expect(output).toMatch(/Crash: node 3 \(worker\) crashed .* the worker is broken/);
 });
 
 test.each([

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
-import { example, LISTS, newFolder, runStack } from '../support/stacks/run.ts';
+import { example, JOBS, LISTS, newFolder, runStack } from '../support/stacks/run.ts';
 
 test.each([
   ['clients', 'process', 1],
@@ -105,6 +105,22 @@ test.each([
   expect(run.readResult().reasons.join()).toContain(
     'blackhole (it needs `callLimitMs` in the workload)',
   );
+});
+
+test('real workers get their own faults, and a real service gets those of its clock', async () => {
+  const faults = ['worker-kill', 'worker-power-loss', 'queue-clock-bump'];
+  const options = `--workload correct --world process --nodes 1 --nemesis ${faults}`;
+  const { output, verified } = await runStack(JOBS, options);
+  expect(output).toContain('✓ PASS');
+  expect(new Set(verified().map(({ kind }) => kind))).toEqual(new Set(faults));
+});
+
+test('a full disk shows a service that ignores its errors', async () => {
+  const { output } = await runStack(
+    JOBS,
+    '--workload ignores-disk-errors --world process --nodes 1',
+  );
+  expect(output).toContain('Acknowledged write lost');
 });
 
 test.each([

@@ -21,6 +21,7 @@ export function describeQueries(
   queries: readonly TracedQuery[],
   operation: Operation,
   operations: readonly Operation[],
+  nodeNames: readonly string[] = [],
 ): readonly string[] {
   const example = exampleOf(operation);
   const owners = new QueryOwners(queries, operations);
@@ -48,12 +49,14 @@ export function describeQueries(
   const shown = chosen.slice(Math.max(0, first)).slice(0, QUERIES_MAX);
   const share = shown.length < chosen.length ? `${shown.length} of ` : '';
   const subject = carrying.length > 0 ? `for the value ${example.word}` : 'during the call';
-  return [`${share}${counted(chosen.length, 'statement')} ${subject}:`, ...shown.map(lineOf)];
+  const lines = shown.map((query) => lineOf(query, nodeNames));
+  return [`${share}${counted(chosen.length, 'statement')} ${subject}:`, ...lines];
 }
 
-function lineOf(query: TracedQuery): string {
+function lineOf(query: TracedQuery, nodeNames: readonly string[]): string {
   const { request } = query;
-  return `${formatTime(timeOf(query))}  node ${request.from} → ${request.to}  ${textOf(request)}  ⇒ ${outcomeOf(query)}`;
+  const sender = nodeNames[Number(request.from) - 1] ?? `node ${request.from}`;
+  return `${formatTime(timeOf(query))}  ${sender} → ${request.to}  ${textOf(request)}  ⇒ ${outcomeOf(query)}`;
 }
 
 function outcomeOf(query: TracedQuery): string {

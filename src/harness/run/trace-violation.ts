@@ -84,7 +84,7 @@ export function selectMessages(
   const lines =
     scene?.example === undefined
       ? []
-      : describeQueries(queries, scene.example, factsOf(run).operations);
+      : describeQueries(queries, scene.example, factsOf(run).operations, nodeNames);
   const trace = { fromUs: 0, toUs, nodeNames, messages, cuts, omitted };
   return lines.length === 0 ? trace : { ...trace, queries: lines };
 }

@@ -137,6 +137,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
     durabilityNote: durabilityNoteOf(settings),
     stepped: { versionScript: `${FIND}\n$name-server --version`, stopSignal: 'SIGTERM' },
     whyNotSimulated: Number(settings['io-threads']) > 1 ? NO_IO_THREADS : undefined,
+    whyNoFakeClock: 'the memory allocator of Redis hangs under libfaketime',
   };
   const ofDatabase = { [DETAILS]: details };
   return service({
@@ -146,12 +147,6 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
     protocol: redisProtocol,
     variable: 'REDIS_URL',
     errors: redisRefusals(settings.requirepass) as Record<ServiceFault, CommandsAt>,
-    async clock(at) {
-      const commands = [...authOf(at, settings.requirepass), 'TIME', 'QUIT', ''];
-      const answer = await askText(at.host, at.port, commands.join('\r\n'));
-      const [seconds, microseconds] = Array.from(answer.matchAll(/^\d+/gm), Number);
-      return 1000 * (seconds as number) + (microseconds as number) / 1000;
-    },
     program({ host, port, password: requirepass = '' }: Login) {
       const all = {
         ...DURABLE,

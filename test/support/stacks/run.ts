@@ -7,6 +7,7 @@ import { RunDirectory } from '../../../src/harness/store/store.ts';
 import { runDecided } from '../cli/command-line.ts';
 
 export const LISTS = join(import.meta.dirname, 'umpire.mjs');
+export const JOBS = join(import.meta.dirname, '../jobs/umpire.mjs');
 export const ECHOES = join(import.meta.dirname, 'echo-test.mjs');
 export const example = (path: string) =>
   join(import.meta.dirname, '../../../examples/stacks', path);

@@ -156,7 +156,7 @@ test('a frequent write does not use up the turns of another', () => {
 
 function followerOf(protocol) {
   const read = readerOf(protocol);
-  return (direction, chunk) => read(chunk, direction === 'forward');
+  return (direction, chunk) => ({ ...read(chunk, direction === 'forward'), passed() {} });
 }
 
 test.each([
