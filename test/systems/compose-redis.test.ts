@@ -7,7 +7,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { prngStream } from '../../src/base/prng.ts';
 import { askText } from '../../src/harness/world/real/probes.ts';
-import { composeDatabaseOf } from '../../src/systems/services/compose-databases.ts';
+import {
+  composeDatabaseOf,
+  singleRedisErrors,
+} from '../../src/systems/services/compose-databases.ts';
 import { newFolder } from '../support/stacks/run.ts';
 
 const host = '127.0.0.1';
@@ -35,7 +38,7 @@ test.each([
     readFile: async (path) => (path === '/etc/my.conf' ? `requirepass '${word}'\n` : undefined),
   });
   const login = await access.loginAt({ host, port });
-  const commands = database.refusals['read-only'](login, prngStream('1', 'fault'));
+  const commands = singleRedisErrors()['read-only'](login, prngStream('1', 'fault'));
   await expect(commands.start()).rejects.toThrow(why);
   await commands.heal();
   expect(await commands.trial()).toBeUndefined();

@@ -64,7 +64,7 @@ test.each(['failover', 'redis-failover'])(
     expect(verified().map(({ evidence }) => evidence)).toEqual(
       expect.arrayContaining([
         expect.stringContaining('db has promoted db-2'),
-        expect.stringContaining('the replicas of db get each change'),
+        expect.stringContaining('link db→db-2 delayed by'),
       ]),
     );
   },

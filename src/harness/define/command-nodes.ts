@@ -37,9 +37,12 @@ const VARIABLES: Rule = [
 
 /** Returns undefined if it is no command. */
 function wordsOf(command: unknown): readonly string[] | undefined {
-  if (isWords(command)) return command;
   const isLine = typeof command === 'string' && command.trim() !== '';
-  return isLine ? ['sh', '-c', reportingChildren(command)] : undefined;
+  const words = isLine ? ['sh', '-c', command] : command;
+  if (!isWords(words)) return undefined;
+  const [program = '', option, line] = words;
+  const isShell = /(^|\/)(ba|da)?sh$/.test(program) && option === '-c' && line !== undefined;
+  return isShell ? words.with(2, reportingChildren(line)) : words;
 }
 
 export function commandSource(given: GivenSystem): NodeSource {

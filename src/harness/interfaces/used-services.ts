@@ -163,7 +163,9 @@ export class UsedServices {
   }
 
   log(name: string, line: string): void {
-    this.#logs.getOrInsertComputed(name, () => new BoundedLog()).add(line);
+    const log = this.#logs.get(name) ?? new BoundedLog();
+    this.#logs.set(name, log);
+    log.add(line);
   }
 
   /** The output of each service. */

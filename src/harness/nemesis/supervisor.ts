@@ -285,7 +285,7 @@ export class Supervisor {
     const deadlineNs = world.nowNs() + (plan.final.timeoutMs / 3) * 1e6;
     while (world.nowNs() < deadlineNs) {
       yield* sleep(world, POLL_MS);
-      const next = this.#down.keys().find((other) => nodes.includes(other));
+      const next = [...this.#down.keys()].find((other) => nodes.includes(other));
       if (next !== node) continue;
       const others = nodes.filter((other) => !this.#down.has(other));
       const responses = yield* probeModes(world, others);

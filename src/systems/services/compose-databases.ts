@@ -155,10 +155,12 @@ async function requireSingleServer(at: Login): Promise<void> {
     throw new Error('it is a replica, or has replicas');
 }
 
+export const singleRedisErrors = (): Errors => guarded(redisRefusals(), requireSingleServer);
+
 function composeRedis(service: ComposeService): ComposeDatabase {
   return {
     port: Number(/--port\s+(\d+)/.exec(commandLineOf(service))?.[1] ?? 6379),
-    faults: faultsOf(guarded(redisRefusals(), requireSingleServer)),
+    faults: faultsOf(singleRedisErrors()),
     isDurable: false,
     accessTo: (container) => ({
       async loginAt(at): Promise<Login> {

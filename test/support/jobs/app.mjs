@@ -16,6 +16,10 @@ async function doJobs() {
   }
 }
 
+function crash() {
+  throw new Error('the worker is broken');
+}
+
 const processes = {
   web() {
     createServer((request, response) => {
@@ -26,7 +30,7 @@ const processes = {
     }).listen(Number(PORT), HOST);
   },
   async worker() {
-    if (BUG === 'crashes') setTimeout(() => Promise.reject(new Error('the worker is broken')), 1000);
+    if (BUG === 'crashes') setTimeout(crash, 1000);
     for (;;) {
       await doJobs().catch(() => {});
       await sleep(20);

@@ -95,7 +95,9 @@ export function pythonTest(folder: string): ProjectTest | undefined {
   if (isDjango)
     steps.push("check that ALLOWED_HOSTS has '*', because each node has its own address");
   if (queue !== undefined)
-    steps.push(`start the worker of ${queue} in \`command\` too, as in 'WORKER & exec SERVER'`);
+    steps.push(
+      `start the worker of ${queue} too: replace \`command\` with processes: { web: 'SERVER', worker: 'WORKER' }`,
+    );
   return commandTest({
     command: `${python} ${serve}`,
     environment: application?.isInSrc === true ? { PYTHONPATH: 'src' } : {},

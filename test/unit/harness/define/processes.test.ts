@@ -37,8 +37,8 @@ test.each([
 });
 
 test.each([
-  [{ errors: { kill: () => ({}) } }, 'errors of service()'],
-  [{ servers: 10 }, 'servers of service()'],
+  [{ errors: { kill: () => ({}) } }, 'errors must be an object of functions'],
+  [{ servers: 10 }, 'servers must be a whole number from 1 to 9'],
   [{ servers: 3, image: 'etcd' }, '`servers` cannot be combined with `image`'],
   [{ faults: ['partition'] }, 'faults of this service'],
 ])('the service %j is refused', (options, text) => {
@@ -53,6 +53,15 @@ test.each([
 ])('the line %s has no background command to watch', (line) => {
   expect(reportingChildren(line)).toBe(line);
 });
+
+test.each([['a & exec b'], [['/bin/bash', '-c', 'a & exec b']]])(
+  'the background command of %j is watched',
+  (command) => {
+    const self = { node: 1, host: 'h', ports: { http: 80 }, dial: {} };
+    const program = defineSystem({ command }).nodes.program(self, [self], { nodes: 1 });
+    expect(program.command[2]).toMatch(/^a +\|\| .* & exec b$/);
+  },
+);
 
 const web = { build: { context: '.' }, ports: [{ target: 80 }] };
 const job = { build: { context: '.' }, environment: { URL: 'redis://queue:6379' } };
