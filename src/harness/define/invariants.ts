@@ -8,7 +8,7 @@ import { checkArgument } from '../support/arguments.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { refuseUnknownMembers } from './required-members.ts';
 
-/** One entry of `invariants`. It has one of the three queries, which runs in a read-only session of PostgreSQL. */
+/** One entry of `invariants`. It has one of the three queries, which runs in a read-only session of PostgreSQL, or in `query` of a `service`. */
 export interface InvariantDefinition {
   /** A query that must never return a row. Umpire runs it about twice a second, just after a write. */
   readonly alwaysEmpty?: string;
@@ -18,7 +18,7 @@ export interface InvariantDefinition {
   readonly exactlyOnce?: string;
   /** The names of the operations that the query is about. Default: all operations except reads. */
   readonly of?: string | readonly string[];
-  /** The name of the PostgreSQL service in `uses`. It is required only if the system has several. */
+  /** The name of the service in `uses`. It is required only if several services take queries. */
   readonly database?: string;
 }
 

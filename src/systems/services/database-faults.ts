@@ -113,11 +113,14 @@ export function databaseFaultRows(abilities: DatabaseAbilities): Map<string, Ser
   for (const fault of new Set([...WELL_KNOWN.keys(), ...Object.keys(errors)])) {
     const properties = WELL_KNOWN.get(fault) ?? refusing(`the service has its error ${fault}`);
     const commandsAt = errors[fault];
+    const whyMissed = WELL_KNOWN.has(fault)
+      ? 'had no waiting statement or session to end'
+      : 'had nothing to affect: `start` of the fault returned undefined';
     if (commandsAt !== undefined)
       rows.set(
         fault,
         withSteps(properties, (name, { world }, context) =>
-          errorSteps(name, world, context, commandsAt),
+          errorSteps(name, world, context, { commandsAt, whyMissed }),
         ),
       );
     else if (fault === standbyFor) {

@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Prng } from '../../base/prng.ts';
+import { messageOf } from '../../base/thrown.ts';
 import type { Write } from '../../harness/interfaces/breaks.ts';
 import type {
   Orphan,
@@ -55,7 +56,7 @@ export interface ErrorCommands {
   catch?(): Promise<string | undefined>;
   /** Ends the fault. */
   heal?(): Promise<unknown>;
-  /** Verifies a fault that has `heal`. It tries what the fault forbids, and resolves with the server's error if there is one. */
+  /** Required with `heal`, to verify the fault. It tries what the fault forbids, and resolves with the server's error if there is one. */
   trial?(): Promise<string | undefined>;
 }
 
@@ -185,11 +186,12 @@ export function loginAt({ host, port }: HostAndPort, password: string | undefine
   return { host, port, ...(password !== undefined && { password }) };
 }
 
-/** What a world needs to run the servers. */
+/** What a world needs to run the servers. `fail` gets the error of a `protocol`. */
 export function serverKindOf(
   description: Description,
-  password?: string,
-  takesFaults = true,
+  password: string | undefined,
+  takesFaults: boolean,
+  fail: (why: string) => void,
 ): ServerKind {
   const { port = 8000, image, program, ping, clock, protocol, keepAliveMs } = description;
   const { openScript, removeSharedMemory, stepped } = description;
@@ -201,7 +203,7 @@ export function serverKindOf(
     program: (self, all) => program(login(self), all.map(login)),
     ping: ping && ((at) => ping(login(at))),
     clock: clock && ((at) => clock(login(at))),
-    reader: protocol && (() => readerOf(protocol)),
+    reader: protocol && (() => guardedReaderOf(protocol, fail)),
     keepAliveMs: keepAliveMs && ((at) => keepAliveMs(login(at))),
     openScript,
     removeSharedMemory,
@@ -216,6 +218,21 @@ export const COPY_DATA = `copy=$(mktemp -d)
 trap 'stop >/dev/null 2>&1 || :; rm -rf "$copy"' EXIT
 trap exit HUP INT TERM
 cp -R "$(dirname "$0")/data" "$copy/data"`;
+
+/** A parser runs inside the handlers of a connection, where nothing else would catch its error. */
+function guardedReaderOf(protocol: Protocol, fail: (why: string) => void): ReadChunk {
+  let read: ReadChunk | undefined;
+  return (bytes, isRequest) => {
+    try {
+      read ??= readerOf(protocol);
+      return read(bytes, isRequest);
+    } catch (error) {
+      fail(`its \`protocol\` failed: ${messageOf(error)}`);
+      read = () => ({ texts: [], write: undefined, holdsLocks: false });
+      return read(bytes, isRequest);
+    }
+  };
+}
 
 /** Follows one connection. */
 export function readerOf(protocol: Protocol): ReadChunk {

@@ -14,13 +14,20 @@ const SEARCH_MS = 500;
 const CATCH_MS = 3000;
 const RETRY_MS = 50;
 
+interface ErrorFault {
+  readonly commandsAt: CommandsAt;
+  /** It follows the name of the service, if `start` finds nothing to affect. */
+  readonly whyMissed: string;
+}
+
 export function errorSteps(
   name: string,
   world: World,
   { victims, prng }: FaultContext,
-  commandsAt: CommandsAt,
+  { commandsAt, whyMissed }: ErrorFault,
 ): FaultSteps {
-  const service = required(world.services, 'the services').get(name);
+  const services = required(world.services, 'the services');
+  const service = services.get(name);
   let commands: ErrorCommands | undefined;
   let isOpen = false;
   /** The port of a container changes with a restart. */
@@ -29,6 +36,8 @@ export function errorSteps(
     const use = (at: ServerAddress): Promise<T> => {
       Object.assign(login, at);
       commands ??= commandsAt(login, prng);
+      if (commands.heal !== undefined && commands.trial === undefined)
+        services.fail(name, 'one of its `errors` has `heal`, but no `trial` to verify it by');
       return run(commands);
     };
     return required(service.operate?.(use), `the commands of ${name}`);
@@ -70,7 +79,7 @@ export function errorSteps(
     yield* world.inject({ action: 'start', node });
   }
   const steps: FaultSteps = {
-    evidence: `${name} had no waiting statement or session to end`,
+    evidence: `${name} ${whyMissed}`,
     *start() {
       isOpen = true;
       try {

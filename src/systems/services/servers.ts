@@ -41,7 +41,8 @@ export function* within(
 export function* startServers(site: ServiceSite, request: ServerRequest): Task<readonly Server[]> {
   const { world, group } = site;
   const { names, description, password, takesFaults } = request;
-  const added = yield* group.addServers(names, serverKindOf(description, password, takesFaults));
+  const kind = serverKindOf(description, password, takesFaults, (why) => site.fail(why));
+  const added = yield* group.addServers(names, kind);
   const servers = added.map((server): Server => {
     const login = loginAt(server, password);
     return { ...server, login, operate: (run) => group.call(() => run(login)) };

@@ -4,6 +4,7 @@ import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { OwnFaults, ServiceFault } from '../../harness/define/checked-names.ts';
 import { type FaultKind, hasTag } from '../../harness/interfaces/fault-kind.ts';
+import { QueryError, type QueryResult } from '../../harness/interfaces/invariant.ts';
 import { NO_SERVICE, type UsedService } from '../../harness/interfaces/used-service.ts';
 import type { Abilities } from '../../harness/interfaces/world.ts';
 import {
@@ -122,7 +123,7 @@ export function service<Own extends string = never>(
   checkOptionsBy('service', options, RULES_OF_SERVICE);
   checkArgument('program of service()', options.program, RULES.condition);
   const { [DETAILS]: details } = options as { readonly [DETAILS]?: DatabaseDetails };
-  const description: Description = { ...options, ...details };
+  const description: Description = { ...options, ...(details ?? checkedQueryOf(options)) };
   const { image, variable, replication } = description;
   refuseSeveralInImage(description);
   const faults = faultsOf(description, options.faults);
@@ -139,6 +140,22 @@ export function service<Own extends string = never>(
       const why = site.group.place.kind === 'simulated' && whyNotSimulated(description);
       if (why) throw new Error(`${why}. A test file can run it with --world process`);
       return Cluster.start(site, description);
+    },
+  };
+}
+
+/** A result of another shape would fail much later, in code that does not know where it came from. */
+function checkedQueryOf({ query }: ServerOptions): Pick<ServerOptions, 'query'> {
+  if (query === undefined) return {};
+  return {
+    async query(server, text): Promise<QueryResult> {
+      const result = await query(server, text);
+      const { columns, rows } = result ?? {};
+      if (Array.isArray(columns) && Array.isArray(rows) && rows.every(Array.isArray))
+        return { columns, rows: rows.map((row) => row.map(String)) };
+      throw new QueryError(
+        "`query` of the service must return columns and rows, as in { columns: ['id'], rows: [['1'], ['2']] }",
+      );
     },
   };
 }

@@ -68,3 +68,13 @@ test('faults, requests and queries reach the leader of several servers', async (
     ]),
   );
 });
+
+test.each([
+  ['wrong-parser', 'harness-error', '`yield* readLine()` with the star'],
+  ['wrong-rows', 'harness-error', '`query` of the service must return columns and rows'],
+  ['no-trial', 'harness-error', 'has `heal`, but no `trial`'],
+  ['silent-start', 'not-exercised', '`start` of the fault returned undefined'],
+])('the mistake %s in a service is named', async (workload, verdict, text) => {
+  const { result } = await runOf(workload, ['queue-refuse']);
+  expect(result).toMatchObject({ verdict, sentence: expect.stringContaining(text) });
+});

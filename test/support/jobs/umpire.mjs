@@ -54,6 +54,11 @@ const web = 'node app.mjs web';
 const worker = 'node app.mjs worker';
 const withBug = (command, BUG) => ({ command, environment: { BUG } });
 
+const withQueue = (options) => ({ processes: { web, worker }, uses: { queue: queue(options) } });
+function* yielding(value) {
+  yield value;
+}
+
 const systems = {
   correct: { processes: { web, worker: { command: worker, count: 2 } } },
   'drops-first': { processes: { web, worker: withBug(worker, 'drops-first') } },
@@ -62,8 +67,12 @@ const systems = {
   scheduled: { processes: { web, sweep: { command: 'node app.mjs script', everyMs: 700 }, greet: { command: 'true', once: true } } },
   'failing-script': { processes: { web, worker, greet: { command: 'exit 3', once: true } } },
   'hides-errors': { processes: { web: withBug(web, 'hides-errors'), worker } },
-  'ignores-disk-errors': { processes: { web, worker }, uses: { queue: queue({ program: (self) => programOf(self, { IGNORES_ERRORS: '1' }) }) } },
-  elected: { processes: { web, worker }, uses: { queue: queue(withLeader) } },
+  'ignores-disk-errors': withQueue({ program: (self) => programOf(self, { IGNORES_ERRORS: '1' }) }),
+  'wrong-parser': withQueue({ protocol: () => [yielding(readLine()), yielding(readLine())] }),
+  'wrong-rows': withQueue({ query: async () => ({ columns: ['id'], rows: ['1'] }) }),
+  'no-trial': withQueue({ errors: { refuse: () => ({ start: async () => 'refuses', heal: async () => {} }) } }),
+  'silent-start': withQueue({ errors: { refuse: () => ({ start: async () => {} }) } }),
+  elected: withQueue(withLeader),
 };
 
 const scripts = {

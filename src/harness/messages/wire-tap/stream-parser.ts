@@ -68,7 +68,7 @@ export class StreamParser {
   #resume(piece: Uint8Array): void {
     let next = this.#parser.next(piece);
     // A request for no bytes is answered at once.
-    while (next.done !== true && isNothing(next.value)) next = this.#parser.next(NOTHING);
+    while (next.done !== true && lengthOf(next.value) === 0) next = this.#parser.next(NOTHING);
     this.#filled = 0;
     this.#want = next.done === true ? undefined : next.value;
     const want = this.#want;
@@ -78,8 +78,14 @@ export class StreamParser {
   }
 }
 
-function isNothing(want: Want): boolean {
-  return ('take' in want && want.take === 0) || ('skip' in want && want.skip === 0);
+/** A user's parser may yield anything, and a wrong length would never be reached. */
+function lengthOf(want: Want): number {
+  const { take, skip, find }: { take?: number; skip?: number; find?: number } = want ?? {};
+  const length = take ?? skip ?? find ?? Number.NaN;
+  if (Number.isInteger(length) && length >= 0) return length;
+  throw new TypeError(
+    'a parser must yield { take: n } or { skip: n } with a whole number n, or use `yield* readLine()` with the star',
+  );
 }
 
 export function viewOf(bytes: Uint8Array): DataView {

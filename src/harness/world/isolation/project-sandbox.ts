@@ -213,8 +213,9 @@ export class ProjectSandbox implements PreparationSandbox {
   }
 
   async publish(port: number): Promise<void> {
-    if (this.sharesNetwork || this.#published.has(port)) return;
+    if (this.#published.has(port)) return;
     this.#published.add(port);
+    if (this.sharesNetwork) return;
     const { network } = this.#namespaces as Namespaces;
     const path = join(this.#folder, 'tunnel');
     this.#inwardTunnel ??= network.order({ kind: 'tunnel', path }).then(() => path);
