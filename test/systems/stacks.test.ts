@@ -56,7 +56,7 @@ test('kill -9 of a run with PostgreSQL leaves no folder and no shared memory', a
   onTestFinished(() => void harness.kill('SIGKILL'));
   // The seventh line of this file names the segment, and the eighth the state of the server.
   const serverLines = () =>
-    globSync(join(temporary, '*/db/data/main/postmaster.pid')).flatMap((file) =>
+    globSync(join(temporary, '*/*/db/data/main/postmaster.pid')).flatMap((file) =>
       readFileSync(file, 'utf8').split('\n'),
     );
   await expect.poll(() => serverLines()[7]).toContain('ready');
