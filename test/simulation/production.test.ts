@@ -69,7 +69,8 @@ test('a run that stalls before one of these faults is not exercised, and no othe
 
 test('a fault whose operation is not in the plan has not struck where it should', () => {
   const plan = boundPlan('pause', [0, 0]);
-  const { result } = simulate({ ...plan, faults: [{ ...plan.faults[0], during: 'c9', at: 500 }] });
+  const start = { on: 'operation', operation: 'c9', atMs: 500 };
+  const { result } = simulate({ ...plan, faults: [{ ...plan.faults[0], start }] });
   expect([result.verdict, result.sentence]).toEqual([
     'not-exercised',
     expect.stringContaining('f1 (pause) waits for "c9", which is not an operation of the plan'),
