@@ -2,7 +2,7 @@
  * The processes of an application that serve no requests, such as workers. Each is a group of nodes. Those are numbered after the serving
  * nodes, which `ClusterSpec.nodes` counts.
  */
-import { nodeWordOf } from '../../base/node-word.ts';
+import { nodeName, nodeWordOf } from '../../base/node-word.ts';
 import type { Plan } from '../plan/plan.ts';
 
 export interface BackgroundProcess {
@@ -39,8 +39,7 @@ type PlannedNodes = Pick<Plan, 'cluster' | 'background' | 'file'>;
 export const nodeCountOf = ({ cluster, background = [] }: PlannedNodes): number =>
   cluster.nodes + background.length;
 
-/** For messages, such as `node 1` or `node 4 (worker)`. */
 export function nodeNameIn(plan: PlannedNodes, node: number): string {
   const process = plan.background?.[node - plan.cluster.nodes - 1];
-  return `${nodeWordOf(plan)} ${node}${process === undefined ? '' : ` (${process})`}`;
+  return nodeName(nodeWordOf(plan), node, process);
 }

@@ -4,7 +4,7 @@
  */
 
 import { counted } from '../../base/counted.ts';
-import type { NodeWord } from '../../base/node-word.ts';
+import { type NodeWord, nodeName } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { clausesOf, inClauses } from '../../checker/wording.ts';
@@ -74,9 +74,6 @@ function circumstanceOf({ restart, loopLength }: ServerExit, word: NodeWord): st
   return restart === 'alone' ? `, while all ${word}s started at once` : '';
 }
 
-const nameOf = ({ node, process }: ServerExit, word: NodeWord): string =>
-  `${word} ${node}${process === undefined ? '' : ` (${process})`}`;
-
 /** The error of an exit in one line, and the frames of its stack. */
 function errorOf(exit: ServerExit): { readonly why: string; readonly stack: readonly string[] } {
   const [error, ...stack] = reasonOf(exit).split(/\n(?=\s+at )/) as [string, ...string[]];
@@ -94,7 +91,8 @@ function describeOthers(exits: readonly ServerExit[]): string {
 }
 
 function anomalyOf(exit: ServerExit, word: NodeWord, advice: string): Anomaly {
-  const who = exit.node === CLIENTS ? 'the client process' : nameOf(exit, word);
+  const who =
+    exit.node === CLIENTS ? 'the client process' : nodeName(word, exit.node, exit.process);
   const how = exit.isCrash ? 'crashed' : `exited by itself with code ${exit.code}`;
   const { why, stack } = errorOf(exit);
   const when = `at ${(exit.time / 1e9).toFixed(3)} s`;
@@ -187,7 +185,7 @@ export function excusedExits(recording: Recording): string[] {
   const notes = recording.exits.flatMap((exit) =>
     exit.excuse === undefined
       ? []
-      : `${nameOf(exit, 'node')} exited at startup during ${exit.excuse}, and was started again`,
+      : `${nodeName('node', exit.node, exit.process)} exited at startup during ${exit.excuse}, and was started again`,
   );
   return [...new Set(notes), allowedCrashes(recording) ?? []].flat();
 }

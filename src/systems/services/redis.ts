@@ -3,7 +3,7 @@
 import type { ServiceFault } from '../../harness/define/checked-names.ts';
 import { PRELOAD } from '../../harness/interfaces/group.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
-import { checkOptionsBy, type Rule } from '../../harness/support/arguments.ts';
+import { checkOptionsBy, isWord, type Rule } from '../../harness/support/arguments.ts';
 import { installAdvice } from '../../harness/support/install-advice.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
 import { askText } from '../../harness/world/real/probes.ts';
@@ -24,7 +24,6 @@ import {
   commonOptionsOf,
   DATABASE_RULES,
   DETAILS,
-  isSetting,
   service,
 } from './service.ts';
 
@@ -45,7 +44,7 @@ const DIRECTIVES: Rule = [
   'an object of strings, numbers and lists of them that are not empty',
   (value) =>
     value?.constructor === Object &&
-    Object.values(value).every((one) => [one].flat().length > 0 && [one].flat().every(isSetting)),
+    Object.values(value).every((one) => [one].flat().length > 0 && [one].flat().every(isWord)),
 ];
 
 const DURABLE = { appendonly: 'yes', appendfsync: 'always' };

@@ -17,6 +17,7 @@ import {
 import {
   checkArgument,
   checkOptionsBy,
+  isWord,
   RULES,
   type Rule,
   whole,
@@ -61,11 +62,9 @@ export interface ServiceOptions<Own extends string = never>
 export const DETAILS = Symbol('details');
 
 export const TEXT: Rule = ['a string', (value) => typeof value === 'string'];
-export const isSetting = (value: unknown): boolean =>
-  typeof value === 'string' || Number.isFinite(value);
 export const SETTINGS: Rule = [
   'an object of strings and numbers',
-  (value) => value?.constructor === Object && Object.values(value).every(isSetting),
+  (value) => value?.constructor === Object && Object.values(value).every(isWord),
 ];
 const NAMES: Rule = ['a list of names', (value) => Array.isArray(value) && value.every(TEXT[1])];
 const MOST_REPLICAS = 4;

@@ -18,6 +18,7 @@ import {
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { SINK, type Sink } from '../../../assertions/sink.ts';
 import { required } from '../../../base/assert.ts';
+import { nodeName } from '../../../base/node-word.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { race, Signal, settled, sleep, type Task, until } from '../../../base/task.ts';
@@ -265,7 +266,7 @@ export abstract class RealWorld extends BaseWorld implements World {
     const nodes = allNodesOf(system, cluster.nodes);
     for (const node of nodes) {
       const process = processOf(system, cluster.nodes, node);
-      services.recorder.nodeNames.push(`node ${node}${process ? ` (${process.name})` : ''}`);
+      services.recorder.nodeNames.push(nodeName('node', node, process?.name));
     }
     const makeGroup = (name: string): RealGroup =>
       new RealGroup(name, {
