@@ -68,7 +68,9 @@ test.each([
     services: { get: () => ({ operate: (use) => settled(use({})) }) },
   };
   const trial = async () => (staysReadOnly ? 'read-only transaction' : undefined);
-  const steps = () => errorSteps('db', world, {}, () => ({ start, heal: refuse, trial }));
+  const commandsAt = () => ({ start, heal: refuse, trial });
+  const steps = () =>
+    errorSteps('db', world, {}, { commandsAt, whyMissed: 'had nothing to affect' });
   const kind = {
     ...faultKinds.get('kill'),
     ...{ name: 'read-only', family: 'own', needs: [] },
