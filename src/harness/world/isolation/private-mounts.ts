@@ -67,16 +67,17 @@ export function mountNames(
 /** The paths at which programs listen, such as that of a local database. In a container, /run may also have sockets of the host. */
 export function listeningSockets(): string[] {
   const table = readFileSync('/proc/net/unix', 'utf8');
-  const mounted = globSync(['/run/{*,.*}', '/run/*/{*,.*}']).filter(isSocket);
+  const mounted = globSync(['/run/{*,.*}', '/run/*/{*,.*}']).filter(realSocketPath);
   return [...(table.match(/(?<=\d )\/.*/g) ?? []), ...mounted];
 }
 
-function isSocket(path: string): boolean {
+/** Returns undefined if the path leads to no socket. Other programs remove their sockets at any time. */
+function realSocketPath(path: string): string | undefined {
   try {
-    return statSync(path).isSocket();
+    return statSync(path).isSocket() ? realpathSync(path) : undefined;
   } catch {
     // The tested programs cannot reach this path either.
-    return false;
+    return undefined;
   }
 }
 
@@ -87,7 +88,7 @@ export function hideSockets(
   allowed: AllowedAddresses,
 ): Promise<void> {
   const realPathsOf = (paths: readonly string[]): Set<string> =>
-    new Set(paths.filter(isSocket).map((path) => realpathSync(path)));
+    new Set(paths.flatMap((path) => realSocketPath(path) ?? []));
   const hidden = realPathsOf(sockets).difference(realPathsOf(allowed.sockets));
   return bind(
     launcher,
