@@ -63,12 +63,6 @@ export interface Write {
 /** The first write that a chunk acknowledges, or false if there is none. Undefined if the protocol is not known. */
 export type AcknowledgedWrite = Write | false | undefined;
 
-/**
- * Sees each write just before its reply reaches the node. It returns true if the node is about to be killed. The service then gets
- * a reset, and the node nothing more on that connection, so it cannot send its next request however long the kill takes.
- */
-export type WriteWatch = (write: Write) => boolean;
-
 /** How a fault ends a connection. */
 export interface Severance {
   /** So many bytes of the present message still arrive. */

@@ -111,15 +111,29 @@ export interface SteppedServer {
 /** If this variable is set, the command of a `SteppedServer` has to replace itself by its server, with the value in LD_PRELOAD. */
 export const PRELOAD = 'UMPIRE_PRELOAD';
 
-/** Reads the next bytes of one connection. `texts` has the messages that end in them. `holdsLocks` describes its session afterwards. */
-export type ReadChunk = (
-  bytes: Uint8Array,
-  isRequest: boolean,
-) => {
+/** Reads the next bytes of one connection. */
+export type ReadChunk = (bytes: Uint8Array, isRequest: boolean) => Reading;
+
+export interface Reading {
+  /** The messages that end in these bytes. */
   readonly texts: readonly MessageText[];
+  /** The same messages, before long texts are cut. */
+  readonly wholeTexts: readonly string[];
   readonly write: AcknowledgedWrite;
+  /** Describes the session after these bytes. */
   readonly holdsLocks: boolean;
-};
+  /** No earlier request waits for a reply any more. */
+  readonly isSettled: boolean;
+}
+
+/** For bytes that no protocol explains. */
+export const plainReading = (texts: readonly MessageText[]): Reading => ({
+  texts,
+  wholeTexts: [],
+  write: undefined,
+  holdsLocks: false,
+  isSettled: false,
+});
 
 /** The part of a simulation in which a service runs as pure cores. */
 export interface CoreSite {

@@ -6,6 +6,7 @@ import type { QueryResult } from './invariant.ts';
 import type { HostAndPort } from './node-address.ts';
 import type { Injection } from './primitives.ts';
 import type { AnswerTo, Question } from './questions.ts';
+import type { CallMeaning } from './service-calls.ts';
 
 /**
  * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Three states are no ends: an
@@ -28,6 +29,8 @@ export interface RunningService<Access = unknown, Controls = unknown> {
   operate?<T>(run: (at: HostAndPort) => Promise<T>): Task<T>;
   /** Present if invariants can query it. */
   readonly queries?: Queries | undefined;
+  /** Present if the text of a call shows more than its name. */
+  readonly meaningOf?: ((text: string) => CallMeaning) | undefined;
   /** Its functions for a script of `simulate`. */
   controls?(resume: Resume): Controls;
   /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
@@ -52,6 +55,22 @@ export interface Queries {
   run(text: string): Task<QueryResult>;
   /** This query returns the greatest integer key below 10^9 of any table, or 0. */
   readonly greatestKey?: string | undefined;
+  /** Present if the changes of its data can be listed. The returned function lists those since its last call. */
+  readonly followChanges?: (() => Task<ListChanges>) | undefined;
+}
+
+/** `written` has the tables that the nodes have named in their writes. Other tables are read only if they are small. */
+export type ListChanges = (written: ReadonlySet<string>) => Task<readonly RowChange[]>;
+
+export type Cells = Readonly<Record<string, unknown>>;
+
+/** A new row has no `before`, and a deleted row has no `after`. */
+export interface RowChange {
+  readonly table: string;
+  /** Identifies the row within its table. */
+  readonly key: string;
+  readonly before: Cells | undefined;
+  readonly after: Cells | undefined;
 }
 
 /** Runs a callback in the event loop of a simulated script, where its promises go on. */

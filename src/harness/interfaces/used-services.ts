@@ -18,6 +18,7 @@ import type {
   ServiceEnd,
   ServiceSite,
 } from './running-service.ts';
+import { type CallObserver, type FollowCalls, followCalls, type Line } from './service-calls.ts';
 import { WorldError } from './world-error.ts';
 
 export interface ServiceStarter<Access = unknown, Controls = unknown> {
@@ -25,7 +26,7 @@ export interface ServiceStarter<Access = unknown, Controls = unknown> {
   start(site: ServiceSite): Task<RunningService<Access, Controls>>;
 }
 
-/** It returns true if the node is about to be killed: see `WriteWatch`. */
+/** It returns true if the node is about to be killed, so that the reply has to be lost. */
 type NodeWriteWatch = (write: NodeWrite) => boolean;
 
 const POLL_MS = 50;
@@ -33,6 +34,8 @@ const POLL_MS = 50;
 export class UsedServices {
   /** The messages between real nodes and their services. */
   readonly recorder = new MessageRecorder();
+  /** While it is set, it decides what happens to each call of a node. */
+  observer: CallObserver | undefined;
   readonly #groups = new Map<string, Group>();
   readonly #running = new Map<string, RunningService>();
   /** In the order of their ids. */
@@ -151,8 +154,18 @@ export class UsedServices {
     this.#watches.push(watch);
   }
 
-  /** The links of a group call it. It returns true if the reply has to be lost. */
-  takesWrite(write: NodeWrite): boolean {
+  /** The links of a group call it for each connection of a node. */
+  follow(line: Line): FollowCalls {
+    const { node, service } = line;
+    const follow = followCalls(line, () => this.observer);
+    return (reading, isRequest) => {
+      const fate = follow(reading, isRequest);
+      if (fate !== undefined || !reading.write) return fate;
+      return this.#takesWrite({ ...reading.write, node, service }) ? 'silence' : undefined;
+    };
+  }
+
+  #takesWrite(write: NodeWrite): boolean {
     if (this.#watches.map((watch) => watch(write)).includes(true)) return true;
     for (const listener of this.#listeners) listener(write);
     return false;

@@ -6,6 +6,7 @@ import type { Address, Server as GroupServer } from '../../harness/interfaces/gr
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import { idsUpTo } from '../../harness/interfaces/processes.ts';
 import type {
+  Queries,
   Resume,
   RunningService,
   ServerRoles,
@@ -31,6 +32,7 @@ const idsOf = (servers: readonly Server[]): number[] => servers.map(({ node }) =
 export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
   readonly servers: ServerRoles;
   readonly queries: RunningService['queries'];
+  readonly meaningOf: RunningService['meaningOf'];
   /** Present if Umpire can start a standby for it. */
   readonly failover: StandbyFailover | undefined;
   readonly #site: ServiceSite;
@@ -66,14 +68,15 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     password: string | undefined,
     first: readonly Server[],
   ) {
-    const { query, greatestKeyQuery: greatestKey, replication, image, role } = description;
+    const { replication, image, role } = description;
     this.#site = site;
     this.#description = description;
     this.#password = password;
     this.#peers = [...first];
     this.#direct = first[0] as Server;
     this.#elected = new ElectedRoles(site, first, role);
-    this.queries = query && { run: (text) => this.operate((at) => query(at, text)), greatestKey };
+    this.queries = this.#queriesOf(description);
+    this.meaningOf = description.meaningOf;
     this.failover =
       replication && image === undefined ? this.#failoverWith(replication) : undefined;
     this.servers = {
@@ -85,6 +88,16 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     site.onWrite(({ isEmpty }) => {
       if (this.#lost.isCounting && !isEmpty) this.#lost.count++;
     });
+  }
+
+  #queriesOf({ query, greatestKeyQuery, followChanges }: Description): Queries | undefined {
+    if (query === undefined) return undefined;
+    const run: Queries['run'] = (text) => this.operate((at) => query(at, text));
+    return {
+      run,
+      greatestKey: greatestKeyQuery,
+      followChanges: followChanges && (() => followChanges(run)),
+    };
   }
 
   /** Adds the replicas, the pooler and the addresses. */

@@ -2,17 +2,21 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Prng } from '../../base/prng.ts';
+import type { Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Write } from '../../harness/interfaces/breaks.ts';
-import type {
-  Orphan,
-  ReadChunk,
-  ServerKind,
-  SteppedServer,
+import {
+  type Orphan,
+  plainReading,
+  type ReadChunk,
+  type ServerKind,
+  type SteppedServer,
 } from '../../harness/interfaces/group.ts';
 import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
+import type { ListChanges, Queries } from '../../harness/interfaces/running-service.ts';
+import type { CallMeaning } from '../../harness/interfaces/service-calls.ts';
 import type { MessageText } from '../../harness/messages/message-trace.ts';
 import { describeMessage } from '../../harness/messages/narrator.ts';
 import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
@@ -41,6 +45,8 @@ export interface ProtocolListener {
   acknowledged(write: string, kind: string, isEmpty: boolean): void;
   /** Says whether the session keeps locks while it waits for its client. */
   holds(hasLocks: boolean): void;
+  /** Says that no request waits for a reply any more. You need it only if a request can have no reply, or several. */
+  settled(): void;
 }
 
 /** The commands of a fault that makes a running server respond with errors, or late. They reject if the server does not accept them. */
@@ -162,6 +168,10 @@ export interface DatabaseDetails {
   keepAliveMs?(at: Login): Promise<number | undefined>;
   /** See `Queries`. */
   readonly greatestKeyQuery?: string;
+  /** See `Queries`. */
+  followChanges?(query: Queries['run']): Task<ListChanges>;
+  /** See `RunningService`. */
+  meaningOf?(text: string): CallMeaning;
   /** Makes the password of a real run. */
   makePassword?(): string | undefined;
   /** The note of a run at whose end these sessions are in the way of others. */
@@ -228,7 +238,7 @@ function guardedReaderOf(protocol: Protocol, fail: (why: string) => void): ReadC
       return read(bytes, isRequest);
     } catch (error) {
       fail(`its \`protocol\` failed: ${messageOf(error)}`);
-      read = () => ({ texts: [], write: undefined, holdsLocks: false });
+      read = () => plainReading([]);
       return read(bytes, isRequest);
     }
   };
@@ -237,13 +247,21 @@ function guardedReaderOf(protocol: Protocol, fail: (why: string) => void): ReadC
 /** Follows one connection. */
 export function readerOf(protocol: Protocol): ReadChunk {
   const texts: MessageText[] = [];
+  const wholeTexts: string[] = [];
   const writes: Write[] = [];
   let holdsLocks = false;
+  let isSettled = false;
   const parsers = protocol({
     holds(hasLocks): void {
       holdsLocks = hasLocks;
     },
-    message: (text, fields) => texts.push(describeMessage(text, fields)),
+    settled(): void {
+      isSettled = true;
+    },
+    message(text, fields): void {
+      texts.push(describeMessage(text, fields));
+      wholeTexts.push(text);
+    },
     acknowledged: (write, kind, isEmpty) => {
       // A write that seldom changes something, such as the attempt to take a lock, then has a kind of its own.
       writes.push({
@@ -254,8 +272,9 @@ export function readerOf(protocol: Protocol): ReadChunk {
     },
   }).map((parser) => new StreamParser(parser));
   return (bytes, isRequest) => {
+    isSettled = false;
     parsers[isRequest ? 0 : 1]?.push(bytes);
     const write = writes.splice(0)[0] ?? (parsers[1]?.hasEnded === false ? false : undefined);
-    return { texts: texts.splice(0), write, holdsLocks };
+    return { texts: texts.splice(0), wholeTexts: wholeTexts.splice(0), write, holdsLocks, isSettled };
   };
 }

@@ -1,5 +1,6 @@
 /** As much of PostgreSQL's protocol (version 3) as is needed to name statements and rows, and to recognize a commit. */
 import { isUtf8 } from 'node:buffer';
+import type { CallMeaning } from '../../harness/interfaces/service-calls.ts';
 import { type Parser, viewOf, type Want } from '../../harness/messages/wire-tap/stream-parser.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
@@ -32,6 +33,24 @@ function isCertainlyRead(sql: string): boolean {
   return (
     READ.test(bare) && !SIGN_OF_WRITE.test(bare) && called.every((one) => CALLS_NO_WRITE.test(one))
   );
+}
+
+const CONTROL = /^(begin|start|set|show|reset|rollback|savepoint|release|discard|deallocate|(un)?listen)\b[^;]*;?$|^;?$/i;
+const COMMIT = /^(commit|end)\b/i;
+const LITERAL = /'(?:[^']|'')*'|(?<![\w"])\$?\d+(?:\.\d+)?/g;
+/** Its length depends on the data. */
+const LIST = /\?(?:::\w+)?(?:, ?\?(?:::\w+)?)+/g;
+const ROWS = /\(\?\)(?:, ?\(\?\))+/g;
+const TABLE = /\b(?:from|join|into|(?<!(?:for|do|key) )update) (?:only )?(?:"?\w+"?\.)?"?(\w+)/gi;
+
+/** A statement that names no table, such as the call of a function, may touch any data. */
+export function postgresMeaningOf(sql: string): CallMeaning {
+  const name = sql.replace(LITERAL, '?').replace(LIST, '?').replace(ROWS, '(?)');
+  if (CONTROL.test(name)) return { name, effect: 'control', data: [] };
+  if (COMMIT.test(name)) return { name, effect: 'commit', data: [] };
+  const tables = Array.from(name.matchAll(TABLE), ([, table = '']) => table.toLowerCase());
+  if (isCertainlyRead(sql)) return { name, effect: 'read', data: tables };
+  return { name, effect: 'write', data: tables.length === 0 ? undefined : tables };
 }
 
 /** `length`: the field with which the message begins, if the caller has taken it. */
@@ -137,7 +156,7 @@ interface Statement {
   types?: readonly number[];
 }
 
-export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => {
+export const postgresProtocol: Protocol = ({ message, acknowledged, holds, settled }) => {
   const rowsMax = mayStoreData() ? ROWS_MAX : 0;
   /** The harness's own session runs the schema, which may have the rows of a dump. */
   let isHidden = false;
@@ -229,6 +248,7 @@ export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => 
       } else if (type === 'Z') {
         holds(body.toString() === 'T' || advisoryLocks > 0);
         const write = unanswered.shift();
+        if (unanswered.length === 0) settled();
         firstWrite ??= write;
         // A procedure can commit before it fails.
         const isUndone =

@@ -21,8 +21,9 @@ import {
   type ServerOptions,
 } from './description.ts';
 import { POOLER, type PoolerOption, pgbouncer, pooledOrphanNoteOf } from './pgbouncer.ts';
+import { followRows } from './postgres-changes.ts';
 import { type Migration, migratedDump } from './postgres-migration.ts';
-import { postgresProtocol } from './postgres-protocol.ts';
+import { postgresMeaningOf, postgresProtocol } from './postgres-protocol.ts';
 import { GREATEST_KEY_SQL, postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
 import {
@@ -241,6 +242,8 @@ export function postgres(
     removeSharedMemory: REMOVE_SHARED_MEMORY,
     keepAliveMs: (at) => askKeepAliveMs(at, database),
     greatestKeyQuery: GREATEST_KEY_SQL,
+    followChanges: followRows,
+    meaningOf: postgresMeaningOf,
     openScript: () => openScript(database),
     orphanNote: (orphans) =>
       pooler

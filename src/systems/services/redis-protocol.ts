@@ -1,4 +1,5 @@
 /** As much of RESP 2 and 3 as is needed to name commands and to recognize the reply to a write. */
+import type { CallMeaning } from '../../harness/interfaces/service-calls.ts';
 import { type Parser, readLine, type Want } from '../../harness/messages/wire-tap/stream-parser.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
@@ -56,6 +57,18 @@ function kindOf(command: string): string {
   const [name = '', first = ''] = command.split(' ', 2);
   const subject = SCRIPT.test(command) ? first : KEY_WORD.exec(first)?.[0];
   return subject === undefined ? name : `${name} ${subject}`;
+}
+
+const CONTROL =
+  /^(hello|auth|select|client|info|config|command|ping|echo|script|quit|multi|discard|unwatch|[ps]?(un)?subscribe)( |$)/i;
+
+export function redisMeaningOf(command: string): CallMeaning {
+  const name = kindOf(command);
+  if (CONTROL.test(command)) return { name, effect: 'control', data: [] };
+  if (/^exec$/i.test(command)) return { name, effect: 'commit', data: [] };
+  const [, keys] = name.split(' ');
+  const data = keys === undefined || SCRIPT.test(command) ? undefined : [keys];
+  return { name, effect: READS.test(command) ? 'read' : 'write', data };
 }
 
 /** A subscription is refused by one error, or confirmed by one push for each channel. The first of these counts as its reply. */

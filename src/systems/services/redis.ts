@@ -16,7 +16,7 @@ import {
   type Login,
   randomPassword,
 } from './description.ts';
-import { redisProtocol } from './redis-protocol.ts';
+import { redisMeaningOf, redisProtocol } from './redis-protocol.ts';
 import { authOf, redisRefusals } from './redis-refusals.ts';
 import { redisReplication } from './redis-replication.ts';
 import {
@@ -130,6 +130,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
   const folders = image === undefined ? ['.'] : [MOUNT, modules];
   const details: DatabaseDetails = {
     openScript: () => OPEN,
+    meaningOf: redisMeaningOf,
     replication: redisReplication(replicas, settings.requirepass),
     makePassword: () => (own === undefined && !hasOwnUsers ? randomPassword() : own || undefined),
     keepAliveMs: async () => 1000 * Number(settings['tcp-keepalive'] ?? 300) || undefined,

@@ -156,12 +156,12 @@ export class Guest {
   readonly events: EventEmitter & { exitCode?: number } = new EventEmitter();
   /** Sockets and requests that keep it alive. */
   readonly references = new Set<object>();
-  readonly timers = new Set<Referenced>();
+  readonly timers = new Set<Referenced & { advance(ms: number): void }>();
   readonly immediates = new Map<Referenced, Action>();
   readonly state = new Map<object, unknown>();
   /** They run after its end, or after the simulation. Until then Node's own lists keep all its objects in memory. */
   readonly cleanups = new Set<Action>();
-  readonly startUs: number;
+  startUs: number;
   readonly held: Held = new WeakSet();
   /** Drawn when it first looks at `process`. */
   pid: number | undefined;
@@ -203,6 +203,11 @@ export class Guest {
 
   uptimeMs(): number {
     return (this.site.queue.nowUs - this.startUs) / 1000 + this.#spin();
+  }
+
+  skipTime(ms: number): void {
+    this.startUs -= ms * 1000;
+    for (const timer of this.timers) timer.advance(ms);
   }
 
   dateMs(): number {

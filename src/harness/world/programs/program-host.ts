@@ -55,7 +55,9 @@ export function hostFor(
   return isGuest ? guestHost(site, computer) : steppedHost(site, computer, first, reader);
 }
 
-export function guestHost({ queue, epochMs }: Site, computer: Computer): ProgramHost {
+export function guestHost(site: Site, computer: Computer): ProgramHost {
+  const { queue } = site;
+  site.onSkippedTime.add((ms) => computer.guest?.skipTime(ms));
   return {
     install: (texts) => computer.install(texts),
     kill: (done, afterChanges) => computer.kill(done, afterChanges),
@@ -75,7 +77,7 @@ export function guestHost({ queue, epochMs }: Site, computer: Computer): Program
       if (guest === undefined) return void queue.after(0, () => done(undefined));
       // A callback in the program's own event loop reads the globals that the program reads.
       const read = (): ClockErrors => ({
-        wallOffsetMs: Date.now() - epochMs - Math.floor(queue.nowUs / 1000),
+        wallOffsetMs: Date.now() - site.epochMs - Math.floor(queue.nowUs / 1000),
         monotonicDriftMs: performance.now() - (queue.nowUs - guest.startUs) / 1000,
       });
       ask(guest, withinMs, read, (answer) => done('value' in answer ? answer.value : undefined));

@@ -110,8 +110,8 @@ class SimulatedGroup implements OpenGroup {
       const program = kind.program(server, all);
       this.#servers.set(server.node, { server, kind, machine, program, host: makeHost(program) });
       for (const [index, caller] of nodes.entries())
-        site.network.watchWrites(caller, machine, (write) =>
-          services.takesWrite({ ...write, node: index + 1, service: this.#name }),
+        site.network.followCalls(caller, machine, (release) =>
+          services.follow({ node: index + 1, service: this.#name, release }),
         );
     }
     return now(all);

@@ -46,6 +46,7 @@ class Alarm {
   readonly #timer: Timeout;
   readonly #fire: () => void;
   #entry: Scheduled | undefined;
+  #dueUs = 0;
 
   constructor(owner: Guest, timer: Timeout) {
     this.#owner = owner;
@@ -69,16 +70,27 @@ class Alarm {
     const owner = this.#owner;
     const ms = Math.trunc(this.#timer._idleTimeout);
     this.startMs = this.#nowMs();
-    this.#entry?.cancel();
     owner.timers.add(this);
     owner.cleanups.add(this.#cancel);
     const odd = owner.site.odd?.('timer');
-    const entry = owner.site.queue.after(ms * 1000 + (odd ? ODD_US[odd] : 0), () => {
+    this.#schedule(owner.site.queue.nowUs + ms * 1000 + (odd ? ODD_US[odd] : 0));
+    owner.effect('timer', ms);
+  }
+
+  /** The timer fires so much earlier. */
+  advance(ms: number): void {
+    if (this.#entry !== undefined) this.#schedule(this.#dueUs - ms * 1000);
+  }
+
+  #schedule(dueUs: number): void {
+    const owner = this.#owner;
+    this.#dueUs = dueUs;
+    this.#entry?.cancel();
+    const entry = owner.site.queue.at(dueUs, () => {
       if (this.#timer._destroyed || owner.isDead) this.#retire();
       else owner.post(() => this.#entry === entry && this.#fire(), 'timers');
     });
     this.#entry = entry;
-    owner.effect('timer', ms);
   }
 
   #call(): void {

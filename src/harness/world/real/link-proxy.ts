@@ -15,8 +15,8 @@ import {
   type AcknowledgedWrite,
   type Breaks,
   PIECE_MS,
-  type WriteWatch,
 } from '../../interfaces/breaks.ts';
+import type { Fate } from '../../interfaces/service-calls.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';
 
@@ -39,6 +39,7 @@ type Stalled = { readonly kind: 'end' } | { readonly kind: 'reset' };
 /** What a reader of the protocol knows about one chunk. */
 export interface Passage {
   readonly write: AcknowledgedWrite;
+  readonly fate: Fate;
   /** Called when it is passed on. */
   passed(): void;
 }
@@ -66,6 +67,8 @@ interface Link {
   isSevered?: true;
   /** Nothing reaches the dialler any more. */
   isSilent?: true;
+  /** The requests wait until the follower releases them. */
+  isHeld?: boolean;
   /** The fault for which the replies wait. */
   lateBy?: Breaks | undefined;
 }
@@ -85,8 +88,7 @@ export class LinkProxy {
 
   #place: [host: string, port: number] = ['', 0];
   readonly #breaks = new Set<Breaks>();
-  #writeWatch: WriteWatch | undefined;
-  readonly #follow: (() => Follower) | undefined;
+  readonly #follow: ((release: () => void) => Follower) | undefined;
   readonly #tap: (() => ConnectionTap) | undefined;
 
   /**
@@ -98,7 +100,7 @@ export class LinkProxy {
     options: {
       readonly announces: boolean;
       readonly tap?: () => ConnectionTap;
-      readonly follow?: () => Follower;
+      readonly follow?: (release: () => void) => Follower;
       readonly probeBytes?: Uint8Array | undefined;
       /** Default: loopback. */
       readonly host?: string;
@@ -210,21 +212,20 @@ export class LinkProxy {
     };
   }
 
-  watchWrites(watch: WriteWatch): void {
-    this.#writeWatch = watch;
-  }
-
   /** Returns true if a fault has swallowed the chunk, or has ended the connection in its place. */
-  #isTaken(link: Link, pipe: Pipe, chunk: Buffer, write: Passage['write']): boolean {
+  #isTaken(link: Link, pipe: Pipe, chunk: Buffer, passage: Passage | undefined): boolean {
+    const { write, fate } = passage ?? {};
     const { text = '' } = write || {};
     const [isReply, nowMs] = [pipe.sink === link.dialler, performance.now()];
     if (link.isSilent) return true;
     const isSwallowed = [...this.#breaks].some((breaks) => breaks.swallows(link, nowMs));
-    if (isSwallowed || (write && this.#writeWatch?.(write))) {
+    if (isSwallowed || fate === 'silence' || fate === 'reset') {
       link.isSilent = true;
       reset(link.target as Socket);
+      if (fate === 'reset') reset(link.dialler);
       return true;
     }
+    link.isHeld ||= fate === 'hold';
     for (const breaks of this.#breaks) {
       if (breaks.delaysReplies(link, isReply, nowMs)) link.lateBy = breaks;
       else if (link.lateBy === breaks) this.#deliverLate(link);
@@ -277,7 +278,11 @@ export class LinkProxy {
 
   #accept(dialler: Socket): void {
     const tap = this.#tap?.();
-    const link: Link = { dialler, target: undefined, pipes: {}, follow: this.#follow?.(), tap };
+    const follow = this.#follow?.(() => {
+      link.isHeld = false;
+      if (!this.#cut.has('forward')) this.#release(link, link.pipes.forward as Pipe);
+    });
+    const link: Link = { dialler, target: undefined, pipes: {}, follow, tap };
     this.#links.add(link);
     dialler.on('error', () => {});
     dialler.on('close', () => this.#forgetWhenOver(link));
@@ -333,7 +338,7 @@ export class LinkProxy {
       this.#isUsed ||= direction === 'forward' && !chunk.equals(this.#probeBytes);
       link.tap?.bytes(direction, chunk);
       const passage = link.follow?.(direction, chunk);
-      if (this.#isTaken(link, pipe, chunk, passage?.write)) return;
+      if (this.#isTaken(link, pipe, chunk, passage)) return;
       delayedBytes += chunk.length;
       const isFull = delayedBytes >= DELAYED_LIMIT_BYTES;
       if (isFull) source.pause();
@@ -369,7 +374,7 @@ export class LinkProxy {
     passage?: Passage,
   ): void {
     const { source, sink } = pipe;
-    const isLate = direction === 'backward' && link.lateBy !== undefined;
+    const isLate = direction === 'backward' ? link.lateBy !== undefined : link.isHeld;
     if (this.#cut.has(direction) || isLate || pipe.held.length > 0) {
       pipe.held.push({ chunk, passage });
       pipe.heldBytes += chunk.length;

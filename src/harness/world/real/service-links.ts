@@ -2,8 +2,8 @@
 
 import type { Socket } from 'node:net';
 import { RandomStreams } from '../../../base/prng.ts';
-import { type AcknowledgedWrite, BreaksByNode } from '../../interfaces/breaks.ts';
-import type { Address, Orphan, ReadChunk, Server } from '../../interfaces/group.ts';
+import { BreaksByNode } from '../../interfaces/breaks.ts';
+import { type Address, type Orphan, plainReading, type ReadChunk, type Server } from '../../interfaces/group.ts';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
 import { isServerOfService, type Steps } from '../../interfaces/primitives.ts';
 import type { Sandbox } from '../../interfaces/sandbox.ts';
@@ -57,11 +57,8 @@ const isOfSystem = (node: number): boolean => node !== CLIENTS && !isServerOfSer
 const keyOf = (from: number, to: number): string => `${from} ${to}`;
 
 /** For a server whose protocol is not known. */
-const readAny: ReadChunk = (bytes, isRequest) => ({
-  texts: [describeMessage(narrateAny(bytes, isRequest).join())],
-  write: undefined,
-  holdsLocks: false,
-});
+const readAny: ReadChunk = (bytes, isRequest) =>
+  plainReading([describeMessage(narrateAny(bytes, isRequest).join())]);
 
 export class ServiceLinks {
   /** The nodes whose links have carried something. */
@@ -97,16 +94,13 @@ export class ServiceLinks {
   }
 
   async #open(caller: number, target: Server, { reader, idleMs }: Protocol): Promise<Route> {
-    const { services, sandbox, hasClientPrograms } = this.#options;
+    const { sandbox, hasClientPrograms } = this.#options;
     const isOfNode = isOfSystem(caller);
     const proxy = new LinkProxy(target.port, {
       host: target.host,
       announces: false,
-      ...(isOfNode && { follow: () => this.#follow(caller, reader?.() ?? readAny) }),
+      ...(isOfNode && { follow: (release) => this.#follow(caller, reader?.(), release) }),
     });
-    proxy.watchWrites((write) =>
-      services.takesWrite({ ...write, node: caller, service: this.#name }),
-    );
     const host = isOfNode ? this.#options.host : LOOPBACK;
     const route = { caller, target, proxy, idleMs, at: { host, port: await proxy.open(host) } };
     this.#routes.push(route);
@@ -119,16 +113,17 @@ export class ServiceLinks {
   }
 
   /** Records the messages of one connection for the report. */
-  #follow(node: number, read: ReadChunk): Follower {
-    const { recorder } = this.#options.services;
+  #follow(node: number, read: ReadChunk | undefined, release: () => void): Follower {
+    const { services } = this.#options;
+    const { recorder } = services;
+    const followCalls = read && services.follow({ node, service: this.#name, release });
     const nowUs = (): number => this.#nowUs;
     this.#arrives(node);
     const follow: Follower = (direction, chunk) => {
       const isRequest = direction === 'forward';
-      const { texts, write, holdsLocks } =
-        typeof chunk === 'string'
-          ? { texts: [{ text: chunk }], write: false as AcknowledgedWrite, holdsLocks: false }
-          : read(chunk, isRequest);
+      const isEnd = typeof chunk === 'string';
+      const reading = isEnd ? plainReading([{ text: chunk }]) : (read ?? readAny)(chunk, isRequest);
+      const { texts, write, holdsLocks } = reading;
       this.users.add(node);
       this.#withLocks[holdsLocks ? 'add' : 'delete'](follow);
       if (recorder.messages.length > MESSAGES_MAX) recorder.messages.splice(0, MESSAGES_MAX / 2);
@@ -136,6 +131,7 @@ export class ServiceLinks {
       const messages = texts.map((text) => recorder.add(link, text, nowUs(), nowUs() + 1));
       return {
         write,
+        fate: isEnd ? undefined : followCalls?.(reading, isRequest),
         passed(): void {
           for (const message of messages) message.arrivedUs = nowUs() + 1;
         },

@@ -13,12 +13,9 @@
 
 import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
-import {
-  type AcknowledgedWrite,
-  type Breaks,
-  PIECE_MS,
-  type WriteWatch,
-} from '../../interfaces/breaks.ts';
+import { type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
+import type { ReadChunk } from '../../interfaces/group.ts';
+import type { FollowCalls } from '../../interfaces/service-calls.ts';
 import type { Narration } from '../../messages/narrator.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -138,8 +135,8 @@ export class Network {
   /** The ends whose replies wait for a fault. */
   readonly #late = new Map<Socket, Breaks>();
   readonly #usedLinks = new Map<Machine, Set<Machine>>();
-  /** By the link on which the replies travel. */
-  readonly #writeWatches = new Map<string, WriteWatch>();
+  /** By the link on which the requests travel. */
+  readonly #followers = new Map<string, (release: () => void) => FollowCalls>();
   #nextPort = 32768;
 
   constructor(options: NetworkOptions) {
@@ -203,23 +200,30 @@ export class Network {
     };
   }
 
-  watchWrites(node: Machine, service: Machine, watch: WriteWatch): void {
-    this.#writeWatches.set(linkName(service.name, node.name), watch);
+  /** `follow` is called for each connection of the node whose protocol the service reads. */
+  followCalls(node: Machine, service: Machine, follow: (release: () => void) => FollowCalls): void {
+    this.#followers.set(linkName(node.name, service.name), follow);
+  }
+
+  /** From now on, all data of this accepted connection passes through `read` just before it arrives. */
+  readProtocol(acceptor: Socket, read: ReadChunk): void {
+    const { dialler, remote, machine } = acceptor;
+    const follow = this.#followers.get(linkName(remote.name, machine.name));
+    acceptor.protocol = { read, follow: follow?.(() => dialler.deliverLate()) };
   }
 
   /** Called before data of this socket arrives. A fault may break the connection in its place. */
   offerToBreaks(sender: Socket, bytes: Uint8Array): void {
-    const write = sender.writeIn?.(bytes);
-    if (
-      write &&
-      this.#writeWatches.get(linkName(sender.machine.name, sender.remote.name))?.(write)
-    ) {
-      sender.dialler.silence();
-      return;
-    }
-    if (this.#breaking.size === 0) return;
     const { dialler } = sender;
-    const [acceptor, isReply] = [dialler.peer as Socket, sender !== dialler];
+    const acceptor = dialler.peer as Socket;
+    const isReply = sender !== dialler;
+    const reading = acceptor.protocol?.read(bytes, !isReply);
+    const fate = reading && acceptor.protocol?.follow?.(reading, !isReply);
+    if (fate === 'hold') dialler.late ??= [];
+    if (fate === 'reset' || fate === 'silence') dialler.silence();
+    if (fate === 'reset') acceptor.silence();
+    if (fate !== undefined || this.#breaking.size === 0) return;
+    const write = isReply ? reading?.write : undefined;
     const nowMs = this.queue.nowUs / 1000;
     for (const [breaks, covers] of this.#breaking) {
       if (!covers(sender)) continue;
@@ -484,8 +488,8 @@ export class Socket {
   acceptor: ((self: Socket) => SocketOwner | undefined) | undefined;
   /** Sees what this end sends. */
   tap: ((bytes: Uint8Array) => void) | undefined;
-  /** Sees what this end has sent just before it arrives. It is set where the protocol is known. */
-  writeIn: ((bytes: Uint8Array) => AcknowledgedWrite) | undefined;
+  /** Set at the accepting end, if the protocol is known. */
+  protocol: { readonly read: ReadChunk; readonly follow: FollowCalls | undefined } | undefined;
   #peer: Socket | undefined;
   /** 0 at the accepting end. */
   dialledPort = 0;

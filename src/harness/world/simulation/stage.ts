@@ -25,8 +25,10 @@ export class Stage {
   readonly hash = new TraceHash();
   readonly streams: RandomStreams;
   readonly network: Network;
-  /** The wall clocks of simulated machines begin at 2026-01-01T00:00:00Z. */
-  readonly epochMs = 1_767_225_600_000;
+  /** The wall clocks of simulated machines begin at 2026-01-01T00:00:00Z. Only `skipTime` changes it. */
+  epochMs = 1_767_225_600_000;
+  /** Each moves the monotonic clock and the timers of one program or machine. */
+  readonly onSkippedTime = new Set<(ms: number) => void>();
   /** Called before code runs on a machine. A core passes its function. */
   onTurn: ((machine: Machine, step?: unknown) => void) | undefined;
   readonly #maxEvents: number;
@@ -53,6 +55,12 @@ export class Stage {
 
   schedule(delayMs: number, action: () => void): Scheduled {
     return this.queue.after(Math.round(delayMs * 1000), action);
+  }
+
+  /** All programs find that so much time has passed at once, so each of their timers fires only once. The harness's own clock stays. */
+  skipTime(ms: number): void {
+    this.epochMs += ms;
+    for (const listener of this.onSkippedTime) listener(ms);
   }
 
   /**

@@ -23,7 +23,6 @@ export class MachineConnection implements SocketOwner {
   readonly #onOrders: () => void;
   readonly #orders: Order[] = [];
   #wire: Socket | undefined;
-  #read: ReadChunk | undefined;
   /** The bytes of the peer that the program has not taken. */
   #input: Uint8Array = NO_BYTES;
   #isFull = false;
@@ -52,14 +51,13 @@ export class MachineConnection implements SocketOwner {
   /** `addresses` are the bytes of the order `open`. */
   accept(socket: Socket, addresses: Uint8Array, read: ReadChunk | undefined): void {
     this.#wire = socket;
-    this.#read = read;
     this.#order({ kind: 'open', value: CREDIT_BYTES, bytes: addresses });
     if (read === undefined) return;
-    socket.writeIn = (bytes) => {
-      const { write, holdsLocks } = read(bytes, false);
-      this.holdsLocks = holdsLocks;
-      return write;
-    };
+    socket.network.readProtocol(socket, (bytes, isRequest) => {
+      const reading = read(bytes, isRequest);
+      this.holdsLocks = reading.holdsLocks;
+      return reading;
+    });
   }
 
   connect(socket: Socket): void {
@@ -133,7 +131,6 @@ export class MachineConnection implements SocketOwner {
       this.#socket.reset();
       return;
     }
-    this.#read?.(bytes, true);
     this.#input = this.#input.length === 0 ? bytes : Buffer.concat([this.#input, bytes]);
     this.#onOrders();
   }

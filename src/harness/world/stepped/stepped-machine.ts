@@ -100,6 +100,7 @@ export class SteppedMachine {
       hasTerminal: site.hasTerminal,
     });
     site.cleanups.add(this.close);
+    site.onSkippedTime.add(() => this.#stepSoon());
     this.folder = this.#stepper.folder;
     this.disk = new ServerDisk(this.folder, options.disk ?? 'ordered');
     this.sockets = new MachineSockets({
