@@ -95,7 +95,7 @@ if (chosen.length === 0) giveUp(`The set ${values.set} has no such bugs.`);
 /** The libraries lie outside of `bench`, whose files other tools read. programs/library.mjs knows the place too. */
 const folder = join(root, 'node_modules/.cache/published');
 const isConda = (release: Release): boolean => release.startsWith('conda:');
-const needsPackages = (bug: Bug): boolean => bug.set !== 'applications';
+const needsPackages = (bug: Bug): boolean => !bug.buggy.startsWith('application@');
 
 function install(): void {
   const manifest = readFileSync(join(here, 'package.json'), 'utf8');

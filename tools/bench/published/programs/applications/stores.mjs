@@ -6,7 +6,7 @@ import { log, sleep, url } from '../serve.mjs';
 const timeoutMs = 5000;
 
 export const pool = new pg.Pool({
-  connectionString: url,
+  connectionString: url ?? process.env.DATABASE_URL,
   connectionTimeoutMillis: timeoutMs,
   query_timeout: timeoutMs,
 });
