@@ -38,6 +38,7 @@ import { plannedKinds } from '../plan/operations.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import { checkArgument, type Rule, whole } from '../support/arguments.ts';
 import { HarnessError } from '../support/harness-error.ts';
+import { type AtomicDefinition, atomicCheckers } from './atomic.ts';
 import type { CheckedScript } from './checked-names.ts';
 import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
@@ -45,6 +46,7 @@ import {
   checkedDraft,
   type Draft,
   type DrawnClient,
+  drawOne,
   drawOperations,
   type OperationSource,
   planClients,
@@ -53,12 +55,12 @@ import { withPlace } from './failing-prefix.ts';
 import { isFailedAssertion, runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
 import type { HttpClient, NodeHttpClient } from './http-client.ts';
-import { type HttpWorkloadDefinition, withoutRequests } from './http-requests.ts';
+import { type EntityUse, type HttpWorkloadDefinition, withoutRequests } from './http-requests.ts';
 import { type InvariantDefinition, invariantCheckers, NO_INVARIANT } from './invariants.ts';
 import { type DefinedSystem, type OpaqueWorkload, systemIn } from './opaque.ts';
 import { forbidBroken, thrownAssertion, withAssertions } from './own-assertions.ts';
 import { watchCalls } from './partly-done.ts';
-import { checkMilliseconds, refuseUnknownMembers, requireMembers } from './required-members.ts';
+import { checkMilliseconds, refuseUnknownMembers, requireMembers, withCheckedChance } from './required-members.ts';
 import { judgeBothWays, staysVoid } from './void-answers.ts';
 
 /** A function that checks the operations of a run, such as `checkSetFull`. */
@@ -171,9 +173,14 @@ export interface WorkloadDefinition<
    */
   readonly check?: Check | readonly Check[];
   /**
-   * SQL queries that check the data in PostgreSQL, each under a name that states the rule. A workload needs `check`, `invariants` or both.
+   * SQL queries that check the data in PostgreSQL, each under a name that states the rule. A workload needs `check`, `invariants` or `atomic`.
    */
   readonly invariants?: Readonly<Record<string, InvariantDefinition>>;
+  /**
+   * Checks without any query that two overlapping operations change PostgreSQL as they would one after the other, and that an operation
+   * with a fault happens completely or not at all. To accept a finding, write `{ accept: ['its name'] }`. Default: false.
+   */
+  readonly atomic?: AtomicDefinition;
 }
 
 const members = {
@@ -196,6 +203,7 @@ const members = {
   reads: true,
   check: true,
   invariants: true,
+  atomic: true,
   script: true,
 } as const;
 
@@ -203,6 +211,12 @@ const textsRule = (what: string): Rule => [
   `a list of ${what}`,
   (value) => Array.isArray(value) && value.every((one) => typeof one === 'string'),
 ];
+const PLAIN_OPERATIONS = {
+  referencesOf: () => [],
+  createdBy: () => undefined,
+  isIdempotent: () => false,
+  hasLogin: false,
+};
 const DEFAULT_TIMEOUT_MS = 5000;
 const DEFAULT_QUIET_MS = 2000;
 const DEFAULT_PAUSE_MS = 20;
@@ -277,7 +291,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     'name',
     'draw',
     ...(forwards ? [] : ['operations' as const]),
-    ...(definition.invariants !== undefined ? [] : ['check' as const]),
+    ...(definition.invariants !== undefined || definition.atomic ? [] : ['check' as const]),
   ]);
   refuseUnknownMembers(`the workload ${name}`, definition, members);
   const { timeoutMs, catchUpMs, settleMs, progressMs, mayHang, mustReach, pipeline } = definition;
@@ -354,6 +368,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     withinMs: settleMs ?? catchUpMs ?? patienceMs,
     isRead,
   });
+  const ofData = [...ofInvariants, ...atomicCheckers(name, definition.atomic ?? false)];
   const allowsLag = checks.some((one) => typeof one === 'function');
   const mayWorkLate = ofInvariants.length > 0 || (allowsLag && final.length > 0);
   const finals = final.map((draft, index) => ({
@@ -361,7 +376,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     ...checkedDraft(`a final operation of the workload ${name}`, draft),
   }));
   const operations = (definition.operations ?? {}) as unknown as Readonly<
-    Record<string, (client: Client, operation: Draft) => unknown>
+    Record<string, (client: Client, operation: Draft, use?: EntityUse) => unknown>
   >;
   const source: OperationSource = {
     name,
@@ -403,6 +418,11 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     },
     clients: {
       isRead,
+      requests: {
+        ...(http?.source ?? PLAIN_OPERATIONS),
+        draw: (prng, id, client) => drawOne(source, withCheckedChance(prng), id, client),
+        mayHang: (f) => mayHang?.includes(f) === true,
+      },
       generate: ({ seed, cluster: { nodes } }, id, generated, idOffset) => {
         const setting = { nodes, prng: (label: string) => prngStream(seed, label) };
         return drawOperations(source, id, generated, setting, idOffset);
@@ -422,10 +442,13 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         ...(key === undefined ? {} : { key }),
         ...(drawn === undefined ? {} : { value: drawn }),
       };
+      const use: EntityUse = { entities: context?.entities };
       const value = yield withClient(async (opened: Client) => {
         const end = mustEnd(f) ? context?.beginCall?.() : undefined;
         const call = (client: unknown = opened): unknown =>
-          run.call(operations, client as Client, draft);
+          http?.isRequest(f)
+            ? run(client as Client, draft, use)
+            : run.call(operations, client as Client, draft);
         try {
           if (http !== undefined)
             return await http.perform(opened as NodeHttpClient, context, ofRequests, call);
@@ -439,9 +462,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
           end?.();
         }
       });
-      if (value !== undefined) return { type: 'ok', value: storable(f, value) };
+      const success = { type: 'ok', ...(use.created && { created: use.created }) } as const;
+      if (value !== undefined) return { ...success, value: storable(f, value) };
       const isVoid = (drawn ?? null) !== null && mayBeRead(f);
-      return isVoid ? { type: 'ok', isVoid } : { type: 'ok' };
+      return isVoid ? { ...success, isVoid } : success;
     },
     limits: {
       timeoutMs,
@@ -465,7 +489,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
           mistakesIn: (history) => mistakesIn(history, one, mayBeRead),
         }),
       ),
-      ...(checks.length + ofInvariants.length === 0 ? [NO_INVARIANT] : ofInvariants),
+      ...(checks.length + ofData.length === 0 ? [NO_INVARIANT] : ofData),
     ],
     goals,
   };
@@ -550,7 +574,7 @@ function checkerOf(check: Check): WorkloadChecker {
           withPlace(runCheck(name, check, some, assertionsOfChecks(evidence)), some, (prefix) =>
             runCheck(name, check, prefix),
           );
-        return judgeDespiteStall(evidence.maxLagMs ?? 0, factsOf(evidence).operations, (all) =>
+        return judgeDespiteStall(evidence.maxLagMs ?? 0, factsOf(evidence).timeless, (all) =>
           judgeBothWays(name, all, (operations) => judgeWithGarbled(name, judge, operations)),
         );
       },
@@ -561,7 +585,7 @@ function checkerOf(check: Check): WorkloadChecker {
     name: 'linearizability',
     promise: `the operations have one order in which they behave like one ${model.name}`,
     check: (evidence) =>
-      judgeBothWays('linearizability', factsOf(evidence).operations, (operations) =>
+      judgeBothWays('linearizability', factsOf(evidence).timeless, (operations) =>
         judgeWithGarbled(
           'linearizability',
           (some) => inModel(evidence, () => [checkModel(some, model)]),

@@ -83,7 +83,8 @@ export function* drawOperations(
   }
 }
 
-function drawOne(source: OperationSource, prng: Prng, id: number, client: DrawnClient): Draft {
+/** Throws a HarnessError if `draw` fails. */
+export function drawOne(source: OperationSource, prng: Prng, id: number, client: DrawnClient): Draft {
   try {
     const found: Assertion[] = [];
     const draft = withAssertions(found, () => source.draw(prng, id, client));

@@ -9,7 +9,7 @@ import { messageOf } from '../../base/thrown.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { field, textField } from '../../checker/report.ts';
 import type { KnownError } from '../interfaces/client-driver.ts';
-import type { ServerError } from '../interfaces/workload.ts';
+import type { OperationContext, ServerError } from '../interfaces/workload.ts';
 import { noteSecrets } from '../support/secrets.ts';
 import { NotConnectedError, RECONNECT_MS } from '../world/real/library-client.ts';
 import { exchange, type HttpResponse } from './http-exchange.ts';
@@ -59,6 +59,8 @@ export interface HttpScope {
   readonly connectMs?: number;
   readonly login?: HttpLogin | undefined;
   readonly onServerError?: ((error: ServerError) => void) | undefined;
+  /** See `OperationContext`. */
+  readonly copies?: OperationContext['copies'];
 }
 
 /** A response that does not show a success. */
@@ -158,7 +160,7 @@ export class NodeHttpClient implements HttpClient {
   readonly #nodes: ReadonlyMap<string, number>;
   readonly #scope: HttpScope;
   /** After such a request, a refusal of another one no longer shows that the operation did not happen. */
-  #mayHaveWritten = false;
+  #mayHaveWritten: boolean;
   #requestsInFlight = 0;
   /** The operation was recorded as one that did not happen, so it must not send any further request. */
   #isRefused = false;
@@ -171,6 +173,7 @@ export class NodeHttpClient implements HttpClient {
       prng: prngStream('0', `setup/${url}`),
       timeoutMs: SETUP_TIMEOUT_MS,
     };
+    this.#mayHaveWritten = scope?.copies === 'elsewhere';
   }
 
   /** Returns the client for one operation. */
@@ -218,11 +221,11 @@ export class NodeHttpClient implements HttpClient {
 
   /** A copy may go to any node, as behind a load balancer. Only the client's own node decides the result, so that a stuck node is noticed. */
   async #sendRepeatedly(given: HttpRequest): Promise<HttpResponse> {
-    const { prng, timeoutMs } = this.#scope;
+    const { prng, timeoutMs, copies: given } = this.#scope;
     const headers = { 'idempotency-key': idempotencyKey(prng), ...given.headers };
     const request = { ...given, headers };
     const patienceMs = Math.ceil(timeoutMs / ATTEMPTS);
-    const copies = prng.chance(TWICE_PER_MILLE)
+    const copies = given === undefined && prng.chance(TWICE_PER_MILLE)
       ? [this.#send(prng.pick([...this.#nodes.keys()]), request, patienceMs)]
       : [];
     const own = this.#retry(request, patienceMs);

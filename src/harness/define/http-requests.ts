@@ -3,12 +3,14 @@
 import type { Prng } from '../../base/prng.ts';
 import { FINAL_CLIENT_ID, textField } from '../../checker/report.ts';
 import { type ClassifyError, speaksHttp } from '../interfaces/client-driver.ts';
+import type { CreatedEntity } from '../interfaces/entities.ts';
 import type { System } from '../interfaces/system.ts';
-import type { OperationContext } from '../interfaces/workload.ts';
+import type { OperationContext, RequestSource } from '../interfaces/workload.ts';
 import { checkArgument, RULES, type Rule } from '../support/arguments.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { noteCredentials, noteSecrets } from '../support/secrets.ts';
 import type { Draft } from './drawn-operations.ts';
+import { CREATES, type Creates, createdBy, kindCreatedBy, referencesIn, withEntities } from './entities.ts';
 import {
   type HttpClient,
   HttpError,
@@ -35,12 +37,17 @@ export interface RequestDefinition<Value = number>
   readonly body?: Computed<object | string, Value>;
   /** Extra request headers. */
   readonly headers?: Computed<Readonly<Record<string, string>>, Value>;
+  /**
+   * The kind of entity that a success creates, such as `order`. Other requests then use `{order}` in their path, body or headers. Its id is
+   * `id` or `data.id` of the response, or else the operation's value. To read it yourself, write `{ order: (response) => … }`.
+   */
+  readonly creates?: Creates<Value>;
   /** Extracts the result that the checks receive. Default: the response body. */
   result?(response: HttpResponse): unknown;
 }
 
 /** A request of `login`. Its value is the number of the client, starting at 0. */
-export interface LoginDefinition extends Omit<RequestDefinition, 'result'> {
+export interface LoginDefinition extends Omit<RequestDefinition, 'result' | 'creates'> {
   /**
    * Returns the bearer token for later requests, or the headers to send instead. Default: the `token`, `access_token` or `accessToken`
    * property of the response body, or of an object nested in the body.
@@ -64,7 +71,12 @@ export interface HttpWorkloadDefinition<Value = number> {
   readonly login?: LoginDefinition | readonly LoginDefinition[];
 }
 
-type Operation = (client: HttpClient, operation: Draft) => unknown;
+/** One run of an operation. A request reads its entities here, and leaves the entity that it has created. */
+export interface EntityUse extends Pick<OperationContext, 'entities'> {
+  created?: CreatedEntity;
+}
+
+type Operation = (client: HttpClient, operation: Draft, use: EntityUse) => unknown;
 
 const TOKEN_NAMES = ['token', 'access_token', 'accessToken'];
 const SESSION = 'http-session';
@@ -85,7 +97,7 @@ const COMMON_RULES = {
   outcome: RULES.condition,
 } satisfies Record<string, Rule>;
 
-const REQUEST_RULES = { ...COMMON_RULES, result: RULES.condition };
+const REQUEST_RULES = { ...COMMON_RULES, result: RULES.condition, creates: CREATES };
 const LOGIN_RULES = { ...COMMON_RULES, token: RULES.condition, isLoggedOut: RULES.condition };
 
 function checkRequest(subject: string, request: object, rules: Record<string, Rule>): void {
@@ -183,7 +195,8 @@ class HttpWorkload {
   readonly operations: Readonly<Record<string, Operation>>;
   /** The names of the requests whose methods change nothing. */
   readonly reads: readonly string[];
-  readonly #requests: readonly string[];
+  readonly #requests: ReadonlyMap<string, RequestDefinition<never>>;
+  readonly #kinds: ReadonlySet<string>;
   readonly #logins: readonly LoginDefinition[];
 
   constructor(
@@ -201,8 +214,10 @@ class HttpWorkload {
           'Rename one of them.',
         );
       }
-      operations[f] = async (client, draft) => {
-        const response = await client.request(requestOf(request, draft));
+      operations[f] = async (client, draft, use) => {
+        const plain = requestOf(request, draft);
+        const response = await client.request(use.entities ? withEntities(plain, use.entities) : plain);
+        if (request.creates !== undefined) use.created = createdBy(request.creates, response, draft.value);
         return request.result === undefined ? response.body : request.result(response);
       };
     }
@@ -210,14 +225,53 @@ class HttpWorkload {
     this.reads = Object.entries(requests)
       .filter(([, request]) => isSafeMethod(methodOf(request)))
       .map(([f]) => f);
-    this.#requests = Object.keys(requests);
+    this.#requests = new Map(Object.entries(requests));
+    this.#kinds = new Set(Object.keys(requests).flatMap((f) => this.#createdBy(f) ?? []));
+    for (const [f, { path }] of this.#requests) this.#requireCreator(name, f, path);
     this.#logins = [login].flat();
     for (const one of this.#logins)
       checkRequest(`the login of the workload ${name}`, one, LOGIN_RULES);
   }
 
   isRequest(f: string): boolean {
-    return this.#requests.includes(f);
+    return this.#requests.has(f);
+  }
+
+  #createdBy(f: string): string | undefined {
+    const creates = this.#requests.get(f)?.creates;
+    return creates && kindCreatedBy(creates);
+  }
+
+  /** A whole segment of a path in braces can only be a reference. */
+  #requireCreator(workload: string, f: string, path: unknown): void {
+    const segments = typeof path === 'string' ? path.matchAll(/\/\{(\w+)(?::\d)?\}/g) : [];
+    const kind = Array.from(segments, ([, one = '']) => one).find((one) => !this.#kinds.has(one));
+    if (kind === undefined) return;
+    throw new HarnessError(
+      'definition-invalid',
+      `the request ${f} of the workload ${workload} uses {${kind}}, but no request creates that`,
+      `Add creates: '${kind}' to the request that does.`,
+    );
+  }
+
+  get source(): Omit<RequestSource, 'draw' | 'mayHang'> {
+    return {
+      referencesOf: (draft) => this.#referencesOf(draft),
+      createdBy: (f) => this.#createdBy(f),
+      isIdempotent: (f) => this.#requests.get(f)?.idempotent === true,
+      hasLogin: this.#logins.length > 0,
+    };
+  }
+
+  #referencesOf(draft: Draft): readonly string[] {
+    const request = this.#requests.get(draft.f);
+    if (request === undefined || this.#kinds.size === 0) return [];
+    try {
+      return referencesIn(requestOf(request, draft), this.#kinds);
+    } catch {
+      // The operation calls the same functions, and reports their error with its place.
+      return [];
+    }
   }
 
   /** Returns the default `draw`: all operations but the final ones are equally likely, and each has its id as its value. */
@@ -234,7 +288,7 @@ class HttpWorkload {
     { timeoutMs, errorOf }: Setting,
     operation: (client: HttpClient) => unknown,
   ): Promise<unknown> {
-    const { lasting, prng, serverError } = context;
+    const { lasting, prng, serverError, copies } = context;
     const session = (lasting.get(SESSION) as HttpSession | undefined) ?? new HttpSession();
     lasting.set(SESSION, session);
     // The clients of the final operations use the account of the first client.
@@ -246,6 +300,7 @@ class HttpWorkload {
       connectMs: timeoutMs / 2,
       login: this.#logins.length === 0 ? undefined : loginOf(this.#logins, session, value),
       onServerError: serverError,
+      copies,
     });
     try {
       return await operation(client);

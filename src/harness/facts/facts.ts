@@ -2,6 +2,7 @@
 
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
+import type { CaseCoverage, FailedCase } from '../interfaces/cases.ts';
 import type { Observation } from '../interfaces/invariant.ts';
 import type { DiskEvent } from '../interfaces/machines.ts';
 import type { Searched } from '../interfaces/search.ts';
@@ -63,6 +64,8 @@ interface Notes {
   readonly disk: DiskEvent;
   readonly step: ComparedStep;
   readonly search: Searched;
+  readonly 'failed-case': FailedCase;
+  readonly coverage: CaseCoverage;
 }
 
 export class Facts {
@@ -77,6 +80,13 @@ export class Facts {
   /** The operations in the order of their invocation. They are not evidence if there is a `historyError`. */
   get operations(): readonly Operation[] {
     return this.#paired().operations;
+  }
+
+  /** The operations before the clocks began to skip days. Data may expire after that, which a model or a function does not expect. */
+  get timeless(): readonly Operation[] {
+    const endNs = this.startOf('time');
+    const { operations } = this;
+    return endNs === undefined ? operations : operations.filter(({ invoke }) => invoke.time < endNs);
   }
 
   /** The first entry that breaks the rules of a history. */

@@ -7,6 +7,7 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program } from '../../program/program.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { GeneratedOperations, Plan, PlanClient, PlanOperation } from '../plan/plan.ts';
+import type { Entities } from './entities.ts';
 import type { Evidence } from './evidence.ts';
 import type { Invariant } from './invariant.ts';
 import type { Goal } from './result.ts';
@@ -46,6 +47,8 @@ export interface ClientHooks {
     generated: GeneratedOperations,
     idOffset: number,
   ): Iterable<PlanOperation>;
+  /** Present if a run can choose single operations, as its cases do. */
+  readonly requests?: RequestSource;
   /** Creates the services that respond to `external` calls, by name. Each run gets new services. */
   services?(): ReadonlyMap<string, Service>;
   /** Runs before the operation. If the time is over first, the operation certainly had no effect. Default: waits for a connection. */
@@ -58,6 +61,21 @@ export interface ClientHooks {
   meaningOf?(error: string): ErrorMeaning | undefined;
   /** In a combined workload, returns the name of the workload that a client's entry belongs to. */
   partOf?(entry: HistoryEntry): string;
+}
+
+export type DrawnOperation = Pick<PlanOperation, 'f' | 'key' | 'value'>;
+
+/** What a run has to know to send operations of its own choice. */
+export interface RequestSource {
+  /** Generates one operation of any kind. */
+  draw(prng: Prng, id: number, client: { readonly client: number; readonly node: number }): DrawnOperation;
+  /** The references to the entities that the operation needs. */
+  referencesOf(operation: DrawnOperation): readonly string[];
+  /** The kind of entity that the operation creates. */
+  createdBy(f: string): string | undefined;
+  isIdempotent(f: string): boolean;
+  mayHang(f: string): boolean;
+  readonly hasLogin: boolean;
 }
 
 /**
@@ -139,6 +157,8 @@ export interface WorkloadChecker extends Checker<Evidence> {
   readonly readsOutput?: true;
   /** The run evaluates this query, and records its result for the checker. */
   readonly invariant?: Invariant;
+  /** The cases compare their outcomes for this checker. It accepts the findings with these names. */
+  readonly atomic?: { readonly accepted: readonly string[] };
   /** Finds mistakes in the workload that make the history unfit for this checker. Then no checker runs, and the run proves nothing. */
   mistakesIn?(history: Evidence['history']): readonly string[];
 }
@@ -191,6 +211,9 @@ export interface OperationContext {
   readonly memory: Map<string, unknown>;
   /** State that a client also keeps when it is opened again, such as its cookies. */
   readonly lasting: Map<string, unknown>;
+  readonly entities?: Entities | undefined;
+  /** A case decides about the copies of an idempotent request: there are `none`, or another client sends one `elsewhere`. */
+  readonly copies?: 'none' | 'elsewhere' | undefined;
   /** Announces a call that has to end, also if the operation times out. The returned function reports its end. */
   readonly beginCall?: (() => () => void) | undefined;
   /** Reports an assertion that the operation has thrown, also after its timeout. */

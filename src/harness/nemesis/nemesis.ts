@@ -176,15 +176,23 @@ export class Nemesis {
 
   /** Kills a node after everything was healed, and returns when that is verified. The next `healAll` starts it again. */
   killLast(node: number): Task {
-    const fault = this.#launch({
-      id: 'last',
-      kind: 'kill',
+    const kind = required(this.#kinds.get('kill'), 'the fault kill');
+    return this.launchUnplanned('last', kind, node).begun.wait();
+  }
+
+  /** Begins a fault that is not in the plan. It lasts until its `healRequest`. */
+  launchUnplanned(id: string, kind: FaultKind, node: number): ActiveFault {
+    const fault: PlanFault = {
+      id,
+      kind: kind.name,
       target: { nodes: [node] },
       params: {},
       start: { on: 'time', atMs: 0 },
       end: { on: 'final' },
-    });
-    return fault.begun.wait();
+    };
+    this.#due.add(fault);
+    this.#unstartedCount++;
+    return this.#launch(fault, {}, kind);
   }
 
   /** A client begins the operation with this id. */
@@ -426,8 +434,7 @@ export class Nemesis {
     return this.#active.some((other) => mustWaitFor(kind, other.kind, other.planned.end));
   }
 
-  #launch(planned: PlanFault, cue: Cue = {}): ActiveFault {
-    const kind = this.#kindOf(planned);
+  #launch(planned: PlanFault, cue: Cue = {}, kind = this.#kindOf(planned)): ActiveFault {
     const fault = new ActiveFault(this.#context, this.#decisions, planned, kind, cue);
     this.#unstartedCount--;
     this.#faults.push(fault);

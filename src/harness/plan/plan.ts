@@ -5,6 +5,7 @@
 
 import * as z from 'zod';
 import type { Behaviour, BehaviourStep } from './behaviour.ts';
+import { casesSchema, type PlanCases } from './plan-case.ts';
 import { type FaultTarget, type PlanFault, picks, type Trigger } from './plan-fault.ts';
 import { HEARTBEAT_KEY } from './stored-keys.ts';
 
@@ -159,6 +160,8 @@ export interface Plan {
   readonly knobs: PlanKnobs;
   readonly clients: readonly PlanClient[];
   readonly faults: readonly PlanFault[];
+  /** Present if the run tries each step of each request before those faults. */
+  readonly cases?: PlanCases;
   /** Present if no fault was chosen by the user. The run then ends early when a node is stuck or stays down. */
   readonly phases?: readonly PlanPhase[];
   /** In words: the phases that did not fit into the time limit. */
@@ -324,6 +327,7 @@ const planSchema = object<Plan>({
     }),
   ),
   faults: z.array(faultSchema),
+  cases: casesSchema.optional(),
   phases: z
     .array(object<PlanPhase>({ at: millis, load: z.enum(loads), silentMs: millis.optional() }))
     .optional(),

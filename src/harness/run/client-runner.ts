@@ -13,11 +13,12 @@ import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcom
 import { endSession, usesLibrary } from '../interfaces/client-driver.ts';
 import { streamsOf } from '../interfaces/machines.ts';
 import type { SessionJournal } from '../interfaces/observer.ts';
-import { hasTimedOut, type OperationResult, type Workload } from '../interfaces/workload.ts';
+import { hasTimedOut, type OperationContext, type OperationResult, type Workload } from '../interfaces/workload.ts';
 import { CLIENTS, type World, type WorldClient } from '../interfaces/world.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { NoteAssertion } from './assertion-notes.ts';
+import type { EntityPool } from './entity-pool.ts';
 import type { Pace } from './pace.ts';
 import type { Progress as NodeProgress } from './progress.ts';
 import type { ServerErrors } from './server-errors.ts';
@@ -36,6 +37,7 @@ export interface RunContext {
   readonly assertionFailed?: NoteAssertion | undefined;
   readonly progress?: NodeProgress | undefined;
   readonly idOffset?: number;
+  readonly entities?: EntityPool | undefined;
   readonly serverErrors?: ServerErrors | undefined;
   /** Adds a fault of the harness or of the workload. */
   readonly problem: (text: string) => void;
@@ -53,7 +55,15 @@ export interface RunnerOptions {
   readonly sessionTimeoutMs?: number | undefined;
   /** Default: the pauses of the plan. */
   readonly pace?: Pace;
+  /** Several runners of one client share its cookies. */
+  readonly lasting?: Map<string, unknown>;
 }
+
+/** The parts of an operation's context that a case chooses. */
+export type Choices = Partial<Pick<OperationContext, 'entities' | 'copies' | 'prng'>>;
+
+/** The ending of an operation that was not sent, and is not in the history. */
+const NO_ENTITY: Ending = { type: 'fail', error: 'no entity exists yet' };
 
 /** The error of the last entry of a client that was killed. */
 export const CRASHED = 'crashed';
@@ -98,12 +108,13 @@ export class ClientRunner {
   #visited: number | undefined;
   #turns = 0;
   readonly #memory = new Map<string, unknown>();
-  readonly #lasting = new Map<string, unknown>();
+  readonly #lasting: Map<string, unknown>;
 
   constructor(run: RunContext, options: RunnerOptions) {
     this.#run = run;
     this.#options = options;
     this.#processes = [options.firstProcess];
+    this.#lasting = options.lasting ?? new Map();
     this.#client = this.#open();
   }
 
@@ -189,15 +200,16 @@ export class ClientRunner {
   }
 
   /** Runs one operation, records it, and returns how it ended. */
-  *runOne(op: PlanOperation): Task<Ending> {
+  *runOne(op: PlanOperation, choices = this.#chooseEntities(op)): Task<Ending> {
+    if (choices === undefined) return NO_ENTITY;
     const { plan, world, workload } = this.#run;
-    const invoke = this.#invoke(op);
+    const invoke = this.#invoke(op, choices);
     const progress: Progress = { invoke, hasBegun: false, isDone: false };
     this.#run.begins?.(op.id);
     const givenUp = new Signal();
     this.#pending = { sinceNs: world.nowNs(), givenUp };
     const outcome = yield* race(
-      runProgram(this.#client, this.#program(op, progress)),
+      runProgram(this.#client, this.#program(op, progress, choices)),
       sleep(world, op.limitMs ?? plan.knobs.operationTimeoutMs),
       givenUp.wait(),
     );
@@ -208,6 +220,15 @@ export class ClientRunner {
       : this.#timedOut(op, progress.hasBegun);
     this.#complete(op, invoke, ending);
     return ending;
+  }
+
+  /** Returns undefined if an entity that the operation needs does not exist. */
+  #chooseEntities(op: PlanOperation): Choices | undefined {
+    const { plan, workload, entities: pool } = this.#run;
+    const references = workload.clients?.requests?.referencesOf(op) ?? [];
+    if (references.length === 0) return {};
+    const entities = pool?.choose(references, this.id, prngStream(plan.seed, `entities/${op.id}`));
+    return entities && { entities };
   }
 
   #timedOut({ limitMs }: PlanOperation, hasBegun: boolean): Ending {
@@ -225,7 +246,7 @@ export class ClientRunner {
     return true;
   }
 
-  *#program(op: PlanOperation, progress: Progress): Program<OperationResult> {
+  *#program(op: PlanOperation, progress: Progress, choices: Choices): Program<OperationResult> {
     const prepare = this.#run.workload.clients?.prepare;
     if (prepare === undefined) yield { call: 'connected' };
     else yield* prepare(op);
@@ -248,19 +269,20 @@ export class ClientRunner {
         }),
       serverError: (error) => this.#run.serverErrors?.add(progress.invoke, error),
       prng: streamsOf(world)?.stream(label) ?? prngStream(plan.seed, label),
+      ...choices,
     });
   }
 
-  #invoke(op: PlanOperation): HistoryEntry {
+  #invoke(op: PlanOperation, { entities }: Choices = {}): HistoryEntry {
     this.#underWay++;
     const process = this.#processes.pop() ?? this.#run.recorder.newProcess();
-    return this.#record(op, process, { type: 'invoke', ...valueOf(op.value) });
+    return this.#record(op, process, { type: 'invoke', ...valueOf(op.value), ...(entities && { entities }) });
   }
 
   #record(
     { f, id, key }: PlanOperation,
     process: HistoryEntry['process'],
-    facts: Pick<HistoryEntry, 'type' | 'value' | 'error' | 'node' | 'endsClient'>,
+    facts: Pick<HistoryEntry, 'type' | 'value' | 'error' | 'node' | 'endsClient' | 'entities'>,
   ): HistoryEntry {
     const client = this.#options.id;
     const ofKey = key === undefined ? {} : { key };
@@ -284,6 +306,7 @@ export class ClientRunner {
       type,
       ...valueOf(facts.isVoid === true ? undefined : value),
       ...(error === undefined ? {} : { error }),
+      ...(invoke.entities && { entities: invoke.entities }),
       ...marks,
       ...(node === undefined ? {} : { node }),
       ...(view.sessionId === 0n

@@ -25,6 +25,7 @@ import { HarnessError } from '../support/harness-error.ts';
 import { collectOutput } from '../world/shared/listeners.ts';
 import { assertionNotes, type NoteAssertion } from './assertion-notes.ts';
 import type { ClientRunner } from './client-runner.ts';
+import { EntityPool } from './entity-pool.ts';
 import { Progress, STALL_MS } from './progress.ts';
 import { ServerErrors } from './server-errors.ts';
 
@@ -58,6 +59,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
   readonly progress: Progress | undefined;
   readonly serverErrors: ServerErrors;
   readonly nemesis: Nemesis;
+  readonly entities = new EntityPool();
   readonly events = new Map<number, TimedEvent[]>();
   readonly unavailable: Unavailability[] = [];
   /** Why nodes that had exited could not be started after the faults. */
@@ -178,6 +180,7 @@ export class Run<Driver extends Exclude<Runnable, Searches> = Workload> {
 
   readonly succeeded = (entry: HistoryEntry): void => {
     this.succeededKinds.add(entry.f);
+    this.entities.add(entry);
     this.serverErrors.succeeded(entry);
     this.nemesis.operationSucceeded(entry);
   };

@@ -31,6 +31,11 @@ export class ServerErrors {
     this.#site = site;
   }
 
+  /** The number of errors that no fault explains. */
+  get count(): number {
+    return this.#count;
+  }
+
   succeeded({ node, f, time }: HistoryEntry): void {
     const key = `${node} ${f}`;
     if (!this.#readyNs.has(key)) this.#readyNs.set(key, time);

@@ -1,0 +1,112 @@
+/** A case is one short experiment on fresh data. A run derives its cases from the steps that it has seen, and a plan can name some. */
+import * as z from 'zod';
+
+/** One call to a service. `nth` counts the calls with that name. It is 0 for a call that an idle application repeats. */
+export interface Step {
+  readonly service: string;
+  /** The text of the call without its values. */
+  readonly name: string;
+  readonly nth: number;
+}
+
+/** How far the clocks move: by 20 minutes, past the next midnight, by three days, or into the next month. */
+export const spans = ['minutes', 'midnight', 'days', 'month'] as const;
+export type Span = (typeof spans)[number];
+
+export interface Send {
+  readonly do: 'send';
+  readonly f: string;
+  /**
+   * For the second request of a pair. A `copy` repeats the first request exactly, `swapped` exchanges its two entities of one kind, and a
+   * `stranger` has another login.
+   */
+  readonly variant?: 'copy' | 'swapped' | 'stranger';
+}
+
+export type Move =
+  | Send
+  | { readonly do: 'skip-time'; readonly span: Span }
+  | { readonly do: 'idle' }
+  | { readonly do: 'restart'; readonly node: number };
+
+export type StepFault = 'error' | 'lost-reply' | 'kill';
+export type Role = 'main' | 'other';
+
+/** What happens to the main move of a case. */
+export type Experiment =
+  | { readonly kind: 'alone' }
+  /** It waits before each step, while the invariants are checked. */
+  | { readonly kind: 'stepwise' }
+  | { readonly kind: 'fault'; readonly step: Step; readonly fault: StepFault }
+  | { readonly kind: 'pair'; readonly step: Step; readonly other: Send }
+  /** It waits before the step while its own background work runs. */
+  | { readonly kind: 'delay'; readonly step: Step }
+  /** It waits before the step while hours pass. */
+  | { readonly kind: 'time'; readonly step: Step }
+  /** Its copies wait for each other at each step. Unless they are spread, they use the same data. */
+  | { readonly kind: 'burst'; readonly copies: number; readonly isSpread: boolean }
+  /** The requests run one after the other, for a comparison. `isEager`: the second does not wait for the background work of the first. */
+  | {
+      readonly kind: 'serial';
+      readonly other: Send;
+      readonly order: readonly Role[];
+      readonly isEager: boolean;
+    };
+
+/** The requests that create the entities of a move are sent when it needs them. */
+export type PlanCase = Experiment & {
+  readonly before: readonly Move[];
+  readonly main: Move;
+  readonly after: readonly Move[];
+};
+
+export interface PlanCases {
+  /** The time for all cases. A simulation counts its work instead, so that a seed always gives the same cases. */
+  readonly limitMs: number;
+  /** The names of the faults that the cases may use. */
+  readonly faults: readonly string[];
+  /** These run before all others. If one fails, the run ends there. */
+  readonly first?: readonly PlanCase[];
+}
+
+/** The ids of the operations and faults of cases begin with it. */
+export const CASE_ID = 'case-';
+
+export const isOfCase = (id: string | undefined): boolean => id?.startsWith(CASE_ID) === true;
+
+export const skipsTime = ({ kind, before, main }: PlanCase): boolean =>
+  kind === 'time' || [...before, main].some((move) => move.do === 'skip-time');
+
+const count = z.number().int().positive();
+const step = z.strictObject({ service: z.string(), name: z.string(), nth: z.number().int().min(0) });
+const send = z.strictObject({
+  do: z.literal('send'),
+  f: z.string(),
+  variant: z.enum(['copy', 'swapped', 'stranger']).optional(),
+});
+const move = z.discriminatedUnion('do', [
+  send,
+  z.strictObject({ do: z.literal('skip-time'), span: z.enum(spans) }),
+  z.strictObject({ do: z.literal('idle') }),
+  z.strictObject({ do: z.literal('restart'), node: count }),
+]);
+const moves = z.strictObject({ before: z.array(move), main: move, after: z.array(move) });
+const planCase = z.discriminatedUnion('kind', [
+  moves.extend({ kind: z.enum(['alone', 'stepwise']) }),
+  moves.extend({ kind: z.literal('fault'), step, fault: z.enum(['error', 'lost-reply', 'kill']) }),
+  moves.extend({ kind: z.literal('pair'), step, other: send }),
+  moves.extend({ kind: z.enum(['delay', 'time']), step }),
+  moves.extend({ kind: z.literal('burst'), copies: count.max(1000), isSpread: z.boolean() }),
+  moves.extend({
+    kind: z.literal('serial'),
+    other: send,
+    order: z.array(z.enum(['main', 'other'])),
+    isEager: z.boolean(),
+  }),
+]);
+
+export const casesSchema = z.strictObject({
+  limitMs: count,
+  faults: z.array(z.string()),
+  first: z.array(planCase).optional(),
+}) as z.ZodType<PlanCases>;
