@@ -57,6 +57,7 @@ export const properties = {
   'Refused without a reason': {},
   'Assertion broken': {},
   'Invariant broken': {},
+  'Not atomic': {},
   Crash: { checkers: ['servers-lived'] },
   'Server error': {},
   'Resource leak': {},

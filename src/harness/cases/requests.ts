@@ -26,9 +26,13 @@ export class Subject {
   /** The first operation, and the label of the random stream that gave it. */
   anchor: { readonly operation: DrawnOperation; readonly label: string } | undefined;
   readonly remainder: number;
+  /** Subjects with one remainder then get the same random values. */
+  readonly repeatsStreams: boolean;
+  draws = 0;
 
-  constructor(remainder: number) {
+  constructor(remainder: number, repeatsStreams: boolean) {
     this.remainder = remainder;
+    this.repeatsStreams = repeatsStreams;
   }
 }
 
@@ -60,13 +64,12 @@ export class Requests {
   readonly source: RequestSource;
   readonly kinds: readonly string[];
   readonly #run: Run;
-  readonly #offset: number;
+  #offset = 0;
   readonly #usedIds = new Set<number>();
   /** The runners without an operation. */
   readonly #free: (Sender & { readonly runner: ClientRunner })[] = [];
   readonly #lasting = new Map<number, Map<string, unknown>>();
   #highestId = 0;
-  #takenId = 0;
   #subjects = 0;
   #count = 0;
 
@@ -74,7 +77,6 @@ export class Requests {
     this.source = required(run.workload.clients?.requests, 'the requests of the workload');
     this.kinds = [...plannedKinds(run.plan)].sort();
     this.#run = run;
-    this.#offset = run.idOffset;
   }
 
   /** No case has used an id above this one. */
@@ -83,8 +85,10 @@ export class Requests {
   }
 
   /** Subjects with one `remainder` get equal amounts and names from a function such as `id % 10`. */
-  newSubject(remainder = ++this.#subjects): Subject {
-    return new Subject(remainder);
+  newSubject(remainder?: number): Subject {
+    // Another checker may rely on random values that are unique.
+    const isOnlyCompared = this.#run.workload.checkers.every(({ atomic }) => atomic !== undefined);
+    return new Subject(remainder ?? ++this.#subjects, remainder !== undefined && isOnlyCompared);
   }
 
   /** The client for the nth of several concurrent requests. */
@@ -96,19 +100,20 @@ export class Requests {
 
   #freshId(remainder: number): number {
     let id = this.#offset + remainder;
-    while (this.#usedIds.has(id) || id <= this.#takenId) id += STRIDE;
+    while (this.#usedIds.has(id)) id += STRIDE;
     return id;
   }
 
   /** Later cases use only higher ids. */
-  skipIdsUpTo(last: number): void {
-    this.#takenId = last;
+  startAbove(offset: number): void {
+    this.#offset = offset;
   }
 
   /** Returns undefined if `draw` gives no such operation. Without `f`, any kind will do. */
   draw(f: string | undefined, subject: Subject, sender: Sender): Request | undefined {
     const { plan } = this.#run;
     const name = `${CASE_ID}${++this.#count}`;
+    const stream = subject.repeatsStreams ? `subject/${subject.draws++}` : name;
     const triesMax = DRAWS_PER_KIND * this.kinds.length;
     const { anchor } = subject;
     let best: { operation: DrawnOperation; label: string; id: number; client: number } | undefined;
@@ -118,7 +123,7 @@ export class Requests {
       const isStuck = best === undefined && turn >= triesMax;
       const id = this.#freshId(subject.remainder + (isStuck ? turn - triesMax : 0));
       const client = isStuck && turn >= 2 * triesMax ? turn % plan.clients.length : sender.client;
-      const label = turn === 0 && anchor ? anchor.label : `${name}/${turn}`;
+      const label = turn === 0 && anchor ? anchor.label : `${stream}/${turn}`;
       const operation = this.source.draw(prngStream(plan.seed, label), id, { ...sender, client });
       if (operation.f !== (f ?? operation.f)) continue;
       // The anchor's stream gives its key again, but a random value may have to be unique.

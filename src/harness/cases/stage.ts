@@ -20,7 +20,7 @@ export interface Tools {
   readonly requests: Requests;
   readonly faults: CaseFaults;
   /** By the name of a request, once it has run alone. */
-  readonly rhythms: Map<string, Rhythm & { readonly lengthMs: number }>;
+  readonly rhythms: Map<string, Rhythm & { readonly lengthMs: number; readonly hasBackground: boolean }>;
 }
 
 /** A request that has been sent. */
@@ -82,12 +82,19 @@ export class Stage {
   constructor(tools: Tools, subject: Subject) {
     this.tools = tools;
     this.subject = subject;
-    tools.calls.isRequestOpen = () => this.#open.size > 0;
-    tools.calls.intercept = (seen, moment) => {
+    this.resume();
+  }
+
+  /** The calls of the nodes belong to this stage again. */
+  resume(): this {
+    const { calls } = this.tools;
+    calls.isRequestOpen = () => this.#open.size > 0;
+    calls.intercept = (seen, moment) => {
       const fate = this.trap?.(seen, moment);
       if (isWork(seen) || fate !== undefined || seen.meaning.effect === 'control') this.#list(seen);
       return fate;
     };
+    return this;
   }
 
   /** A call belongs to the open request of its node. Of several, that one has it which has used its connection last. */
@@ -105,6 +112,10 @@ export class Stage {
   actorOf(seen: SeenCall): Actor | undefined {
     this.#list(seen);
     return this.#listed.get(seen);
+  }
+
+  wasReleased(seen: SeenCall): boolean {
+    return this.happenings.some((one) => one.is === 'release' && one.seen === seen);
   }
 
   get actors(): readonly Actor[] {
@@ -265,6 +276,7 @@ export class Stage {
       lastNs = Math.max(lastNs, answeredNs);
     }
     const lengthMs = Math.min(known?.lengthMs ?? Infinity, (actor.endNs - actor.startNs) / 1e6);
-    rhythms.set(f, { gapMs, polls, lengthMs });
+    const hasBackground = known?.hasBackground === true || lastNs > actor.endNs;
+    rhythms.set(f, { gapMs, polls, lengthMs, hasBackground });
   }
 }

@@ -25,7 +25,7 @@ const SIMULATED: Timing = {
   patientMs: 3000,
   blockedMs: 20,
   endlessMs: 200_000,
-  recoveryMs: 16 * 60_000,
+  recoveryMs: 6 * 60_000,
 };
 
 const REAL: Timing = {

@@ -94,6 +94,8 @@ export interface PlanOptions {
   readonly running?: RunningCluster;
 }
 
+/** The cases may take this share of the time limit, on top of it. */
+const CASES_SHARE = 2 / 3;
 const MODES_EVERY_MS = 1000;
 /** It outlasts a sweep that runs every 15 minutes. */
 const DEFAULT_IDLE_MS = 16 * 60_000;
@@ -212,6 +214,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     },
     clients,
     faults,
+    cases: phased && casesOf(workload, kinds, timeLimitMs),
     phases: phased?.phases,
     omitted: phased?.omitted.length ? phased.omitted : undefined,
     behaviour: scenario?.behaviour,
@@ -240,6 +243,13 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   });
   const isTuned = scenario !== undefined && scenario.skipsTuning !== true;
   return (isTuned ? system.planner?.tune?.(plan) : undefined) ?? plan;
+}
+
+/** Only the links to the services of `uses` show the steps of a request. */
+function casesOf(runnable: Runnable, kinds: readonly FaultKind[], timeLimitMs: number): Plan['cases'] {
+  const hasSteps = Object.values(runnable.system.uses ?? {}).some(({ showsCalls }) => showsCalls);
+  if (!hasSteps || asWorkload(runnable)?.clients?.requests === undefined) return undefined;
+  return { limitMs: Math.ceil(CASES_SHARE * timeLimitMs), faults: kinds.map(({ name }) => name) };
 }
 
 function idleTimeOf(

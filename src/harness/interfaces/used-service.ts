@@ -14,6 +14,8 @@ export interface UsedService<Access = unknown, Controls = unknown>
   readonly variable?: string | undefined;
   /** The same for the address of its replicas, if it has some. */
   readonly readVariable?: string | undefined;
+  /** True if its protocol is known, so that a run can list the calls of the nodes. */
+  readonly showsCalls?: boolean;
   /** Why it cannot run in this world, or undefined if it can. */
   whyNotIn?(world: WorldName): string | undefined;
   /**

@@ -17,6 +17,7 @@ import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { Case } from '../interfaces/search.ts';
+import { caseOf } from './cases.ts';
 import { countedOverlaps } from './fault-counts.ts';
 import { type Gap, untilOf } from './losses.ts';
 import { beginningOf, placeOf } from './met-faults.ts';
@@ -135,6 +136,8 @@ export function circumstancesOf(
   const { program } = factsOf(run);
   if (program !== undefined)
     return [['the smallest program that fails:', ...program].join('\n'), found];
+  const failed = caseOf(cause, run);
+  if (failed !== undefined) return [`the case: ${failed.title}`, found];
   const [searched] = factsOf(run).notes('search');
   if (searched !== undefined) return [describeCase(searched.value), found];
   const steps = factsOf(run).notes('step');

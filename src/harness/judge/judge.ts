@@ -33,6 +33,7 @@ import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
 import { assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, crashAdvice, excusedExits } from './availability.ts';
+import { atomicAdvice, coverageNotes, coverageText } from './cases.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
 import { violationReasons } from './finding-text.ts';
@@ -245,6 +246,7 @@ export function judge(
   const uncounted =
     verdict === 'pass'
       ? [
+          ...coverageNotes(evidence),
           ...faultNotes(evidence, workload),
           ...(ofClients === undefined ? [] : unservedNotes(ofClients)),
           ...(ofClients === undefined ? [] : watchNotes(ofClients.workload, recording)),
@@ -255,6 +257,7 @@ export function judge(
   const advice =
     verdict === 'violation' && ofClients !== undefined
       ? [
+          ...atomicAdvice(evidence),
           ...lateWorkAdvice(ofClients.workload, recording, checks),
           ...crashAdvice(system, recording),
         ]
@@ -446,8 +449,9 @@ function sentenceOf(
       const succeeded = entries.filter(({ type }) => type === 'ok').length;
       const verified = faults.filter(hasCounted);
       const failovers = faults.filter(({ newLeader }) => newLeader !== undefined).length;
+      const cases = coverageText({ history });
       return (
-        `${counted(checks.length, 'check')}, 0 violations; ` +
+        `${counted(checks.length, 'check')}, 0 violations; ${cases === undefined ? '' : `${cases}; `}` +
         `${operationsText(count, succeeded)}, ${counted(verified.length, 'fault')} verified` +
         (failovers === 0 ? '.' : `, ${failovers} with a failover.`)
       );

@@ -16,7 +16,8 @@ function lengthText(ms: number): string {
 function watchedFor({ limits }: Workload, recording: Recording): string | undefined {
   const finalNs = factsOf(recording).startOf('final');
   if (limits?.idleMs === undefined || finalNs === undefined) return undefined;
-  return lengthText((recording.durationNs - finalNs) / 1e6);
+  const endNs = factsOf(recording).startOf('time') ?? recording.durationNs;
+  return lengthText((endNs - finalNs) / 1e6);
 }
 
 /** `settleMs` needs final operations that only read. */

@@ -5,6 +5,7 @@ import { lacksWrites, successfulWrites } from '../facts/writes-between-faults.ts
 import type { Evidence } from '../interfaces/evidence.ts';
 import { type FaultRecord, type Goal, hasCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
+import { isOfCase } from '../plan/plan-case.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
 /** Returns nothing if enough faults had a write. That is half of them, or fewer if the workload has lowered `minSuccessPercent`. */
@@ -16,7 +17,7 @@ export function missedWritesGoal(
   const writes = history.filter(successfulWrites(plan, workload));
   const hasWrite = ({ requested, healRequested = Infinity }: FaultRecord): boolean =>
     !lacksWrites(faults, writes.findLast(({ time }) => time < healRequested)?.time ?? 0, requested);
-  const tested = faults.filter(hasCounted);
+  const tested = faults.filter((fault) => hasCounted(fault) && !isOfCase(fault.id));
   const count = tested.filter(hasWrite).length;
   if (100 * count >= Math.min(50, 10 * minSuccessPercent) * tested.length) return [];
   const isOfClient = ({ process }: HistoryEntry): boolean => process !== 'nemesis';

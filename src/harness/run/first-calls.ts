@@ -28,7 +28,7 @@ export function* checkFirstCalls(run: Run): Task {
   // Shrinking keeps the times of the faults only in a plan with phases.
   if (rule === undefined || plan.phases === undefined || !hasGeneratedOperations(plan)) return;
   yield* sleep(world, FIRST_FAULT_MS);
-  const operations = awaitOperations(run, rule);
+  const operations = awaitOperations(run, plan.cases === undefined ? rule : { ...rule, calmMs: 0 });
   const mistake =
     (yield* nemesis.clock.stopDuring('the first operations without faults', operations)) ??
     (yield* tryChecks(run, rule));
@@ -38,7 +38,7 @@ export function* checkFirstCalls(run: Run): Task {
 }
 
 /** Returns the description of a mistake, if an operation keeps failing. */
-function* awaitOperations(run: Run, rule: FirstCalls): Task<string | undefined> {
+export function* awaitOperations(run: Run, rule: FirstCalls): Task<string | undefined> {
   const { plan, world, recorder, workload, nemesis } = run;
   const startNs = world.nowNs();
   const hasWorked = ({ type, isAnswered }: HistoryEntry): boolean =>
@@ -69,7 +69,7 @@ function describeFailures(entries: readonly HistoryEntry[]): string | undefined 
 }
 
 /** Returns the description of a mistake, if a check cannot be applied to the operations. A violation is left to the end of the run. */
-function* tryChecks(run: Run, rule: FirstCalls): Task<string | undefined> {
+export function* tryChecks(run: Run, rule: FirstCalls): Task<string | undefined> {
   const { plan, workload, nemesis } = run;
   const { reads } = trialReadsOf(run);
   // A check may rely on the final operations, and those that change the data cannot be tried.

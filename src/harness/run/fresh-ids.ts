@@ -13,6 +13,9 @@ const STEP = 1000;
 /** The ids still fit into a 32-bit column. */
 const DISTANCES = [0, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
+/** The lowest offset that gives only ids above this one. */
+export const offsetAbove = (id: number): number => Math.ceil(id / STEP) * STEP;
+
 export interface ExistingData {
   /** The values that the queries of the invariants return. */
   readonly values: ReadonlySet<string>;
@@ -48,7 +51,7 @@ function countCollisions(
 /** `draw` may make any value from an id, so each offset is tried. Some values, such as `id % 5`, collide with every offset. */
 export function chooseIdOffset(run: Run, { values, greatestKey }: ExistingData): number {
   if (!run.plan.clients.some(({ generated }) => generated?.mixesIds === true)) return 0;
-  const least = Math.ceil(greatestKey / STEP) * STEP;
+  const least = offsetAbove(greatestKey);
   const taken = new Set([...values, ...initialElements(run)]);
   if (taken.size === 0) return least;
   let best = { offset: least, collisions: Infinity };

@@ -2,6 +2,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { perform, race, sleep, type Task } from '../../base/task.ts';
+import { CaseSearch } from '../cases/case-search.ts';
 import { type Fingerprint, streamsOf } from '../interfaces/machines.ts';
 import type { Lockstep, Runnable } from '../interfaces/runnable.ts';
 import type { Remains, World } from '../interfaces/world.ts';
@@ -31,6 +32,7 @@ const LAG_POLL_MS = 250;
 
 /** The phases of a run with clients and faults. */
 function* runPhases(run: Run): Task {
+  const cases = run.plan.cases && new CaseSearch(run, run.plan.cases);
   yield* startNodes(run);
   const modes = yield* formCluster(run);
   yield* setUp(run, modes);
@@ -39,11 +41,15 @@ function* runPhases(run: Run): Task {
   yield* invariants.start();
   run.idOffset = chooseIdOffset(run, yield* invariants.existingData());
 
-  yield* applyLoad(run);
+  if (cases !== undefined) yield* cases.run(invariants);
+  if (cases?.hasFailed !== true) {
+    invariants.watch();
+    yield* applyLoad(run);
+  }
 
   try {
     yield* healEverything(run);
-    yield* recover(run);
+    if (cases?.hasFailed !== true) yield* recover(run);
     yield* endSessions(run);
     yield* awaitReplicas(run);
   } catch (error) {
@@ -53,6 +59,7 @@ function* runPhases(run: Run): Task {
   yield* readFinalState(run);
   yield* run.waitFor('the invariants to hold', invariants.settle());
   yield* run.waitFor('late background work', checkAfterIdleTime(run, invariants));
+  if (cases !== undefined) yield* cases.finish();
   yield* runDrill(run);
 }
 

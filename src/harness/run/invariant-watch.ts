@@ -53,6 +53,9 @@ export class InvariantWatch {
   /** By the first column of each present row. */
   #appeared = new Map<string, Appearance>();
   #lastSinceIndex = 0;
+  /** The sent values that the query has returned at any time. */
+  readonly #returned = new Set<string>();
+  #mayExpire = false;
 
   constructor(run: Run, invariant: Invariant, queries: Queries) {
     this.invariant = invariant;
@@ -63,6 +66,11 @@ export class InvariantWatch {
   /** The values that an `exactly-once` query returned before the first operation. */
   get initialValues(): Iterable<string> {
     return this.#initial?.keys() ?? [];
+  }
+
+  /** A value that was returned once then counts as present. */
+  allowExpiry(): void {
+    this.#mayExpire = true;
   }
 
   /** Returns undefined if the query fails, as it does while a fault affects the database. */
@@ -142,8 +150,10 @@ export class InvariantWatch {
     this.#counts = { sent: values.length, unsent: unsent.length };
     if (unsent.length > before.unsent && values.length <= before.sent)
       this.ownRowNs = world.nowNs();
+    for (const value of values) this.#returned.add(value);
+    const expired = this.#mayExpire ? [...this.#returned].filter((one) => !byValue.has(one)) : [];
     return {
-      values,
+      values: [...values, ...expired],
       initial: [...sent].filter((value) => value !== undefined).filter((one) => initial.has(one)),
       foreign: returned.filter((value) => !sent.has(value)).length,
       ...(unsent.length > 0 && { unsent: { count: unsent.length, ...sampleOf(columns, unsent) } }),

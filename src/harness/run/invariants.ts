@@ -3,7 +3,7 @@
 import { counted } from '../../base/counted.ts';
 import { all, race, Signal, sleep, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { duplicatesIn, violationsIn } from '../../checker/findings.ts';
+import { duplicatesIn, type Finding, violationsIn } from '../../checker/findings.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Invariant, Observation } from '../interfaces/invariant.ts';
 import type { Queries } from '../interfaces/running-service.ts';
@@ -21,6 +21,23 @@ const WRITE_WITHIN_MS = 100;
 /** It follows the first, the second or the third write in turn, so that it also sees the later steps of a request. */
 const WRITES_IN_TURN = 3;
 
+type Look = (watch: InvariantWatch) => Task<Observation | undefined>;
+
+interface Seen {
+  readonly watch: InvariantWatch;
+  /** Undefined if the query has failed. */
+  readonly observation: Observation | undefined;
+  readonly violation: CheckResult | undefined;
+}
+
+/** Only the end of a run can show whether the rows that no operation has sent are the application's own. */
+function* lookAtSentValues(watch: InvariantWatch): Task<Observation | undefined> {
+  const observation = yield* watch.look();
+  if (observation === undefined) return undefined;
+  const { unsent: _, ...ofOperations } = observation;
+  return ofOperations;
+}
+
 export class Invariants {
   readonly #run: Run;
   readonly #watches: readonly InvariantWatch[];
@@ -29,6 +46,8 @@ export class Invariants {
   /** The end of the operations. */
   #quietNs: number | undefined;
   #isUnmet = false;
+  /** The first violation that was certain before the end of the run. */
+  finding: Finding | undefined;
   /** It fires at the next write of a node to a database. */
   #written = new Signal();
 
@@ -46,7 +65,7 @@ export class Invariants {
 
   /**
    * A query that fails before the first operation is a mistake in the test. So is one that is violated then, unless several nodes have
-   * written while they started, which may have raced. Otherwise the watch begins.
+   * written while they started, which may have raced.
    */
   *start(): Task {
     for (const watch of this.#watches) {
@@ -67,6 +86,10 @@ export class Invariants {
         `${subject} returns ${counted(count, 'row')} before the first operation${example}`,
       );
     }
+  }
+
+  /** Runs the queries regularly, until the first call of `settle`. */
+  watch(): void {
     this.#followWrites();
     for (const watch of this.#watches) if (!watch.isBroken) this.#run.spawn(this.#watch(watch));
   }
@@ -103,34 +126,70 @@ export class Invariants {
 
   /** Call it after the last operation, and again after idle time. It waits while the results get better, and records the last ones. */
   *settle(): Task {
-    const run = this.#run;
-    this.#quietNs ??= run.world.nowNs();
+    this.#quietNs ??= this.#run.world.nowNs();
+    const last = yield* this.#awaitSettled((watch) => this.#lookUnlessExpired(watch));
+    for (const { watch, observation } of last) this.#recordLast(watch, observation);
+  }
+
+  /** The same between two cases. It records only a violation. */
+  *settleBetweenCases(): Task {
+    for (const { watch, observation } of yield* this.#awaitSettled(lookAtSentValues))
+      if (observation !== undefined && !watch.isBroken) this.#recordViolation(watch, observation);
+  }
+
+  /** Looks once, and records nothing. Returns a number that falls while the system settles, down to 0. */
+  *countWrong(): Task<number> {
+    let count = 0;
+    for (const { watch, observation, violation } of yield* this.#lookAtAll(lookAtSentValues)) {
+      if (observation === undefined) count++;
+      else if (violation === undefined) continue;
+      else count += watch.invariant.kind === 'exactly-once' ? (violation.loss?.lost ?? 1) : observation.count;
+    }
+    return count;
+  }
+
+  /** Checks the queries that must be empty at each moment. */
+  *lookAtOnce(): Task {
+    for (const watch of this.#watches)
+      if (!watch.isBroken && watch.invariant.kind === 'always-empty') yield* this.#lookForLasting(watch);
+  }
+
+  /** From now on, a value that a query has returned may expire. */
+  allowExpiry(): void {
+    for (const watch of this.#watches) watch.allowExpiry();
+  }
+
+  *#lookAtAll(look: Look): Task<readonly Seen[]> {
     const watches = this.#watches.filter(({ isBroken }) => !isBroken);
-    if (watches.length === 0) return;
-    const patience = new Patience(run, Math.max(...watches.map((one) => one.invariant.withinMs)));
+    const observations = yield* all(watches.map(look));
+    return watches.map((watch, index) => {
+      const observation = observations[index];
+      const result = observation && !watch.isBroken ? watch.check(observation) : undefined;
+      return { watch, observation, violation: result?.verdict === 'violation' ? result : undefined };
+    });
+  }
+
+  /** Returns the last results. */
+  *#awaitSettled(look: Look): Task<readonly Seen[]> {
+    const run = this.#run;
+    const limitsMs = this.#watches.map(({ invariant }) => invariant.withinMs);
+    const patience = new Patience(run, Math.max(0, ...limitsMs));
     let leastRows = Infinity;
     for (;;) {
       // One invariant may wait for the work that breaks another, so each round runs all queries.
-      const observations = yield* all(watches.map((watch) => this.#lookUnlessExpired(watch)));
+      const round = yield* this.#lookAtAll(look);
       const violations: CheckResult[] = [];
       let rows = 0;
-      for (const [index, watch] of watches.entries()) {
-        const observation = observations[index];
-        if (observation === undefined || watch.isBroken) continue;
-        const result = watch.check(observation);
-        if (result.verdict !== 'violation') continue;
+      for (const { watch, observation, violation } of round) {
+        if (observation === undefined || violation === undefined) continue;
         if (watch.invariant.kind === 'always-empty') this.#recordViolation(watch, observation);
-        else violations.push(result);
+        else violations.push(violation);
         if (watch.invariant.kind === 'eventually-empty') rows += observation.count;
       }
-      const isComplete = !observations.includes(undefined);
+      const isComplete = round.every(({ observation }) => observation !== undefined);
       const isBetter = isComplete && rows < leastRows;
       if (isBetter) leastRows = rows;
-      if (patience.isOver(isComplete ? violations : undefined, isBetter)) {
-        for (const [index, watch] of watches.entries())
-          this.#recordLast(watch, observations[index]);
-        return;
-      }
+      if (patience.isOver(isComplete ? violations : undefined, isBetter)) return round;
       yield* sleep(run.world, pauseAfterMs(patience.waitedMs));
     }
   }
@@ -203,6 +262,7 @@ export class Invariants {
     const [finding] = [...duplicatesIn([result]), ...violationsIn([result])];
     if (finding === undefined) return;
     watch.isBroken = true;
+    this.finding ??= finding;
     run.note('invariant', observation);
     run.nemesis.decide(headlineOf(finding, run.word).sentence);
   }

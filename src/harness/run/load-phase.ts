@@ -24,7 +24,7 @@ export function* applyLoad(run: Run): Task {
   run.note('phase', 'workload');
   const startNs = world.nowNs();
   const endNs = startNs + plan.knobs.timeLimitMs * 1e6;
-  run.workloadNs = [startNs, endNs];
+  run.workloadNs = [run.workloadNs[0] || startNs, endNs];
 
   const check = betweenPhases(run, run.clientNodes);
   nemesis.start(function* () {

@@ -117,7 +117,7 @@ export function violationsWith(run: RunContext, entries: Trial['entries']): read
   // Only the history is passed on, so the checkers cannot use the evidence of a simulation.
   const evidence = { plan, isSimulated: false, history, events: new Map() };
   return (workload.checkers ?? [])
-    .filter(({ invariant }) => invariant === undefined)
+    .filter(({ invariant, atomic }) => invariant === undefined && atomic === undefined)
     .flatMap((checker) => checkSafely(checker.name, (known) => checker.check(known), evidence))
     .filter(({ verdict }) => verdict === 'violation');
 }

@@ -6,6 +6,8 @@ import { nodeWordOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import { ExitCode, hasCounted, type RunResult } from '../../harness/interfaces/result.ts';
+import { caseLines } from '../../harness/judge/case-text.ts';
+import { failedCaseOf } from '../../harness/judge/cases.ts';
 import { violatedOf } from '../../harness/judge/failure-groups.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { type ArgumentsFor, parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
@@ -176,7 +178,7 @@ export function nodePathsOf(
 export function leadsOf(
   path: string,
   { plan, result, recording }: FinishedRun,
-): Pick<Summary, 'sources' | 'queries' | 'openCommands' | 'debugCommand'> {
+): Pick<Summary, 'sources' | 'case' | 'queries' | 'openCommands' | 'debugCommand'> {
   const sources = (result.sources ?? []).flatMap(({ file, line, first, lines, error }) => [
     `${file}:${line}  ${lines[line - first]?.trim()}`,
     ...(error === undefined ? [] : [error]),
@@ -190,9 +192,11 @@ export function leadsOf(
   const debugCommand =
     plan.file &&
     debugCommandOf({ plan, result, history: recording.history, events: recording.events });
-  const queries = recording.messageTrace?.queries;
+  const failed = failedCaseOf(result.checks, recording);
+  const queries = failed === undefined ? recording.messageTrace?.queries : undefined;
   return {
     ...(sources.length > 0 && { sources }),
+    ...(failed && { case: caseLines(failed) }),
     ...(queries && { queries }),
     ...(openCommands.length > 0 && { openCommands }),
     ...(debugCommand && { debugCommand }),

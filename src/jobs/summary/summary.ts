@@ -34,6 +34,8 @@ export interface Summary {
   readonly violated?: readonly string[];
   /** The statements to services behind the example of a simulated violation. With a shrunk run, they are that run's. */
   readonly queries?: readonly string[];
+  /** The case that shows a violation, with its requests side by side. */
+  readonly case?: readonly string[];
   /** The lines of source at which a crash or a broken assertion happened, each as `file:line  text`. */
   readonly sources?: readonly string[];
   /** Commands that open the kept data of services. */

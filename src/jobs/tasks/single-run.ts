@@ -3,6 +3,7 @@
 import { counted } from '../../base/counted.ts';
 import { nodeWordOf } from '../../base/node-word.ts';
 import { violationsIn } from '../../checker/findings.ts';
+import { failedCaseOf } from '../../harness/judge/cases.ts';
 import { faultsReasonOf } from '../../harness/judge/finding-text.ts';
 import { faultKindsOf } from '../../harness/nemesis/faults.ts';
 import { withNamedFaults } from '../../harness/nemesis/named-faults.ts';
@@ -46,6 +47,7 @@ async function withShrunkRun(
   const { progress, signal, testbed, triage } = context;
   const budgetMs = triage.shrinkMs ?? (plan.file === undefined ? 0 : DEFAULT_SHRINK_MS);
   if (!isShrinkable(result) || budgetMs === 0 || signal.aborted) return summary;
+  if (failedCaseOf(result.checks, recording) !== undefined) return summary;
   progress.line(`Found a violation. Shrinking it now (Ctrl-C stops shrinking): ${result.sentence}`);
   const shrunk = await shrinkFailure(run, budgetMs, context, triage.shrinkMs === undefined);
   if (shrunk === undefined) return summary;

@@ -12,6 +12,7 @@ import type {
 
 /** Of a table that is larger at the start, only the rows that the run has written are followed. */
 const SMALL_BYTES = 1 << 20;
+const CANDIDATES_MAX = 100;
 
 const TABLES = `SELECT oid::regclass::text, lower(relname), pg_relation_size(oid) > ${SMALL_BYTES},
     (SELECT coalesce(json_agg(attname), '[]') FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
@@ -28,7 +29,7 @@ interface Table {
   readonly isLarge: boolean;
   readonly keyColumns: readonly string[];
   /** By version. */
-  rows: ReadonlyMap<string, Cells>;
+  readonly rows: Map<string, { readonly key: string; readonly cells: Cells }>;
   /** The horizon of its last query. */
   horizon: string | undefined;
 }
@@ -43,22 +44,35 @@ function queryOf({ sql, isLarge, horizon }: Table, index: number, start: string)
     FROM ONLY ${sql} umpire_row WHERE ${isSince(isLarge ? start : undefined)}`;
 }
 
-/** Without a primary key, an update looks like a deletion and an insertion. */
-function changesOf(table: Table, rows: ReadonlyMap<string, Cells>): RowChange[] {
-  const { keyColumns, sql } = table;
-  const onlyIn = (some: Table['rows'], others: Table['rows']): Map<string, Cells> => {
-    const found = new Map<string, Cells>();
-    for (const [version, row] of some) {
-      if (others.has(version)) continue;
-      const key = JSON.stringify(keyColumns.map((column) => row[column]));
-      found.set(keyColumns.length === 0 ? version : key, row);
-    }
-    return found;
+const equalCells = (one: Cells, other: Cells): number =>
+  Object.keys(one).filter((column) => one[column] === other[column]).length;
+
+/** Gives the table its present versions. Without a primary key, a new version continues the most similar one that is gone. */
+function update(table: Table, versions: readonly string[], recent: Readonly<Record<string, Cells>>): RowChange[] {
+  const { keyColumns, sql, rows } = table;
+  const present = new Set(versions);
+  const gone = new Map<string, Cells>();
+  for (const [version, { key, cells }] of rows) {
+    if (present.has(version)) continue;
+    gone.set(key, cells);
+    rows.delete(version);
+  }
+  const keyOf = (version: string, cells: Cells): string => {
+    if (keyColumns.length > 0) return JSON.stringify(keyColumns.map((column) => cells[column]));
+    const candidates = [...gone].slice(0, CANDIDATES_MAX);
+    candidates.sort(([, one], [, other]) => equalCells(other, cells) - equalCells(one, cells));
+    return candidates[0]?.[0] ?? version;
   };
-  const gone = onlyIn(table.rows, rows);
-  const added = onlyIn(rows, table.rows);
-  const keys = new Set([...gone.keys(), ...added.keys()]);
-  return Array.from(keys, (key) => ({ table: sql, key, before: gone.get(key), after: added.get(key) }));
+  const changes: RowChange[] = [];
+  for (const [version, cells] of Object.entries(recent)) {
+    if (rows.has(version)) continue;
+    const key = keyOf(version, cells);
+    rows.set(version, { key, cells });
+    changes.push({ table: sql, key, before: gone.get(key), after: cells });
+    gone.delete(key);
+  }
+  for (const [key, before] of gone) changes.push({ table: sql, key, before, after: undefined });
+  return changes;
 }
 
 export function* followRows(query: Queries['run']): Task<ListChanges> {
@@ -80,16 +94,8 @@ export function* followRows(query: Queries['run']): Task<ListChanges> {
     const { rows: results } = yield* query(parts.join(' UNION ALL '));
     return results.flatMap(([index, horizon, versions = '', recent = '']) => {
       const table = read[Number(index)] as Table;
-      const cells: Readonly<Record<string, Cells>> = JSON.parse(recent);
-      const rows = new Map<string, Cells>();
-      for (const version of versions.split(' ')) {
-        const row = table.rows.get(version) ?? cells[version];
-        if (row !== undefined) rows.set(version, row);
-      }
-      const changes = changesOf(table, rows);
-      table.rows = rows;
       table.horizon = horizon;
-      return changes;
+      return update(table, versions.split(' '), JSON.parse(recent));
     });
   }
   yield* list(new Set());

@@ -128,6 +128,7 @@ export function service<Own extends string = never>(
   const faults = faultsOf(description, options.faults);
   return {
     variable,
+    showsCalls: description.protocol !== undefined,
     readVariable: replication?.replicas ? replication.readVariable : undefined,
     faults,
     whyNotIn(world) {

@@ -127,6 +127,7 @@ function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): st
     reached: goals.map(([name, count]) => `${formatCount(count)} × ${name}`),
     broken: summary.violated,
     needs,
+    case: summary.case,
     queries: summary.queries,
     source: summary.sources,
     version: summary.serverVersion,

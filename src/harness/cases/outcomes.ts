@@ -1,0 +1,113 @@
+/** What a case has changed in the databases, in a form that can be compared with the changes of a case on other data. */
+import type { Cells, RowChange } from '../interfaces/running-service.ts';
+
+/** One changed row. A column that has changed by a number has that number as a second property. */
+export interface Change {
+  readonly table: string;
+  readonly verb: 'inserts into' | 'updates' | 'deletes from';
+  readonly properties: ReadonlyMap<string, string>;
+}
+
+const TIME = /\d{4}-\d\d-\d\d([T ]\d\d:\d\d[\d:.]*(Z|[+-][\d:]+)?)?/g;
+const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
+const DIFFERENCE = ' changes by';
+
+/** Later changes of a row continue its earlier ones. */
+export function merged(changes: readonly RowChange[]): RowChange[] {
+  const byRow = new Map<string, RowChange>();
+  for (const change of changes) {
+    const earlier = byRow.get(rowOf(change));
+    byRow.set(rowOf(change), earlier === undefined ? change : { ...earlier, after: change.after });
+  }
+  return [...byRow.values()].filter(({ before, after }) => (before ?? after) !== undefined);
+}
+
+export const rowOf = ({ table, key }: RowChange): string => `${table} ${key}`;
+
+/** `names` has a name for the id of each request, so that a value is recognized by the request that has sent it. */
+export function changesOf(rows: readonly RowChange[], names: ReadonlyMap<string, string>): Change[] {
+  const textOf = (value: unknown): string =>
+    JSON.stringify(value ?? null)
+      .replace(TIME, '<time>')
+      .replace(UUID, '<uuid>')
+      .replace(/\d+/g, (digits) => names.get(digits) ?? digits);
+  function differences(before: Cells, after: Cells): [string, string][] {
+    return Object.entries(after).flatMap(([column, value]): [string, string][] => {
+      const old = before[column];
+      if (textOf(old) === textOf(value)) return [];
+      const own: [string, string] = [column, textOf(value)];
+      if (typeof old !== 'number' || typeof value !== 'number') return [own];
+      return [own, [`${column}${DIFFERENCE}`, `${Number((value - old).toPrecision(12))}`]];
+    });
+  }
+  return rows.map(({ table, before, after }): Change => {
+    if (before && after) return { table, verb: 'updates', properties: new Map(differences(before, after)) };
+    const cells = Object.entries(before ?? after ?? {});
+    const properties = new Map(cells.map(([column, value]) => [column, textOf(value)]));
+    return { table, verb: before ? 'deletes from' : 'inserts into', properties };
+  });
+}
+
+const placeOf = ({ table, verb }: Change, property = ''): string => `${verb} ${table} ${property}`;
+
+/** What differs between runs of the same requests, such as generated ids, says nothing about a race. */
+export class Noise {
+  readonly #places = new Set<string>();
+
+  /** `samples` are the changes of equal runs. Returns false if even their numbers of rows differ. */
+  learn(samples: readonly (readonly Change[])[]): boolean {
+    const [first, ...others] = samples.map((changes) => {
+      const values = new Map<string, string[]>();
+      const add = (place: string, text: string): void => void values.set(place, [...(values.get(place) ?? []), text]);
+      for (const change of changes) {
+        if (change.verb !== 'updates') add(placeOf(change), '');
+        for (const [property, text] of change.properties) add(placeOf(change, property), text);
+      }
+      return values;
+    });
+    let isSteady = true;
+    for (const other of others) {
+      for (const place of new Set([...(first?.keys() ?? []), ...other.keys()])) {
+        const [one = [], two = []] = [first?.get(place), other.get(place)];
+        if (`${one.toSorted()}` !== `${two.toSorted()}`) this.#places.add(place);
+        isSteady &&= one.length === two.length;
+      }
+    }
+    return isSteady;
+  }
+
+  /** After a fault, a new row may count its attempts, or keep the last error. */
+  allowRetries(changes: readonly Change[]): void {
+    for (const change of changes.filter(({ verb }) => verb === 'inserts into'))
+      for (const [property, text] of change.properties)
+        if (/^(null|-?[\d.]+)$/.test(text)) this.#places.add(placeOf(change, property));
+  }
+
+  /** One line for each row, without the noise. */
+  linesOf(changes: readonly Change[]): Line[] {
+    return changes.flatMap((change) => {
+      const { table, verb } = change;
+      const kept = [...change.properties].filter(([name]) => !this.#places.has(placeOf(change, name)));
+      if (this.#places.has(placeOf(change)) || (verb === 'updates' && kept.length === 0)) return [];
+      const cells = kept.map(([name, text]) => `${name}${name.endsWith(DIFFERENCE) ? ' ' : '='}${text}`);
+      return { table, action: `${verb} ${table}`, cells };
+    });
+  }
+}
+
+export interface Line {
+  readonly table: string;
+  readonly action: string;
+  readonly cells: readonly string[];
+}
+
+/** The lines that `others` lack, each as often as it is in excess. */
+export function excessOf(lines: readonly Line[], others: readonly Line[]): Line[] {
+  const textOf = ({ action, cells }: Line): string => `${action} ${cells}`;
+  const left = others.map(textOf);
+  return lines.filter((line) => {
+    const place = left.indexOf(textOf(line));
+    if (place >= 0) left.splice(place, 1);
+    return place < 0;
+  });
+}

@@ -1,0 +1,118 @@
+/** Puts a case into words: its title, and its requests side by side. */
+import { shortened } from '../../base/plain-text.ts';
+import type { CaseRow, CaseStory } from '../interfaces/cases.ts';
+import { nodeNameIn } from '../interfaces/processes.ts';
+import { valueWords } from '../judge/value-words.ts';
+import type { MessageText } from '../messages/message-trace.ts';
+import type { Move, PlanCase, Step } from '../plan/plan-case.ts';
+import type { SeenCall } from './call-watch.ts';
+import { type Actor, describeSpan, type Happening } from './stage.ts';
+import type { Trial } from './trial.ts';
+
+const STEP_MAX = 70;
+const ROWS_MAX = 60;
+
+export function describeStep({ name, nth }: Step): string {
+  const text = name.length > STEP_MAX ? `${name.slice(0, STEP_MAX)}…` : name;
+  return nth > 1 ? `${text} (call ${nth})` : text;
+}
+
+/** The subject of a sentence about the steps of a move. */
+export function nameOfMove(move: Move): string {
+  if (move.do === 'send') return move.f;
+  return move.do === 'restart' ? `the start of node ${move.node}` : 'a timer';
+}
+
+const FAULT_TITLES = {
+  error: 'loses its connection before',
+  'lost-reply': 'loses the reply to',
+  kill: 'is killed after',
+} as const;
+
+function experimentText(planned: PlanCase): string {
+  const { main } = planned;
+  const name = nameOfMove(main);
+  switch (planned.kind) {
+    case 'alone':
+    case 'serial':
+      return main.do === 'skip-time' ? describeSpan(main.span) : `${name} runs alone`;
+    case 'stepwise':
+      return `${name} runs alone, and the data is checked between its steps`;
+    case 'fault':
+      return `${name} ${FAULT_TITLES[planned.fault]} ${describeStep(planned.step)}`;
+    case 'pair': {
+      const { f, variant } = planned.other;
+      const again = variant === 'copy' ? 'its duplicate' : `another ${f}`;
+      return `${name} waits before ${describeStep(planned.step)}, while ${f === name ? again : f} runs`;
+    }
+    case 'delay':
+      return `${name} waits before ${describeStep(planned.step)}, while background work runs`;
+    case 'time':
+      return `${name} waits before ${describeStep(planned.step)}, while hours pass`;
+    case 'burst':
+      return `${planned.copies} calls of ${name} take each step together`;
+  }
+}
+
+function titleOf(planned: PlanCase): string {
+  const names = [...new Set(planned.before.map(nameOfMove))];
+  return `${names.length === 0 ? '' : `after ${names.join(', ')}: `}${experimentText(planned)}`;
+}
+
+const textOf = ({ text, detail }: MessageText): string => (detail ? `${text}  ${detail}` : text);
+
+function callText({ request: { operation, choices } }: Actor): string {
+  const entities = Object.entries(choices.entities ?? {}).map(([name, id]) => `${name}=${id}`);
+  const words = [operation.f, valueWords(operation.key), valueWords(operation.value), ...entities];
+  return words.filter(Boolean).join(' ');
+}
+
+function endingText({ ending, request }: Actor): string {
+  const { type, error, value } = ending ?? {};
+  if (type !== 'ok') return `${type === 'fail' ? 'refused' : 'outcome unknown'}: ${error}`;
+  const result = value === undefined || value === request.operation.value ? '' : ` ${valueWords(value)}`;
+  return shortened(`ok${result}`, STEP_MAX);
+}
+
+/** The requests that only prepare the case or follow it get one line each. Of a burst, two calls are shown. */
+export function storyOf({ planned, stage, main, other }: Trial): CaseStory {
+  const { plan } = stage.tools.run;
+  const shown = [main, other].filter((actor) => actor !== undefined);
+  const columns = shown.map(({ request }) => `${request.operation.f} on node ${request.node}`);
+  const mainAt = stage.happenings.findIndex((one) => one.is === 'begin' && shown.includes(one.actor));
+  const columnOf = (seen: SeenCall, actor: Actor | undefined): number => {
+    if (actor !== undefined) return shown.indexOf(actor);
+    const name = `in the background on ${nodeNameIn(plan, seen.call.line.node)}`;
+    return columns.includes(name) ? columns.indexOf(name) : columns.push(name) - 1;
+  };
+  const usedLines = new Set(
+    stage.happenings.flatMap((one) =>
+      one.is === 'call' && one.seen.meaning.effect !== 'control' ? one.seen.call.line : [],
+    ),
+  );
+  function rowsOf(happening: Happening, index: number): CaseRow | CaseRow[] {
+    if (happening.is === 'note') return { text: happening.text };
+    if (!('seen' in happening)) {
+      const { actor } = happening;
+      const column = shown.indexOf(actor);
+      if (happening.is === 'begin') return column < 0 ? [] : { column, text: `→ ${callText(actor)}` };
+      if (column >= 0) return { column, text: `← ${endingText(actor)}` };
+      const isOfBurst = planned.kind === 'burst' && actor.startNs === main?.startNs;
+      return isOfBurst ? [] : { text: `${callText(actor)} → ${endingText(actor)}` };
+    }
+    const { seen, actor } = happening;
+    const isAside = actor === undefined ? index < mainAt : !shown.includes(actor);
+    const isOfPoll = seen.meaning.effect === 'control' && (!actor || !usedLines.has(seen.call.line));
+    if (isAside || isOfPoll) return [];
+    const column = columnOf(seen, actor);
+    const { request, reply } = seen.call;
+    const mark = happening.is === 'call' ? stage.marks.get(seen) : undefined;
+    if (happening.is === 'call' && mark !== undefined && stage.wasReleased(seen))
+      return { column, text: '', mark };
+    return { column, text: textOf(request), ...(reply && { reply: textOf(reply) }), ...(mark && { mark }) };
+  }
+  const all = stage.happenings.flatMap(rowsOf);
+  const omitted = all.length - ROWS_MAX;
+  const rows = omitted <= 1 ? all : all.toSpliced(ROWS_MAX / 2, omitted, { text: `… ${omitted} more lines` });
+  return { title: titleOf(planned), columns, rows };
+}
