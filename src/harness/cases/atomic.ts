@@ -53,7 +53,9 @@ function changesIn({ trial: { stage, planned }, rows }: Outcome): Change[] {
   const names = new Map<string, string>();
   for (const [index, { request }] of stage.actors.entries())
     names.set(`${request.id}`, `<value of ${request.operation.f} no. ${index + 1}>`);
-  const main = stage.actors.findLast(({ request }) => request.operation.f === nameOfMove(planned.main));
+  const main = stage.actors.findLast(
+    ({ request }) => request.operation.f === nameOfMove(planned.main),
+  );
   if (main !== undefined && stage.roles.size === 0) names.set(`${main.request.id}`, '<main value>');
   for (const [{ id }, role] of [...stage.roles].toReversed()) names.set(`${id}`, `<${role} value>`);
   return changesOf(rows, names);
@@ -87,7 +89,9 @@ export class Atomicity {
 
   *#list(planned: PlanCase): Task<RowChange[]> {
     const moves = [planned.main, ...('other' in planned ? [planned.other] : [])];
-    const written = new Set(moves.flatMap((move) => [...(this.#written.get(nameOfMove(move)) ?? [])]));
+    const written = new Set(
+      moves.flatMap((move) => [...(this.#written.get(nameOfMove(move)) ?? [])]),
+    );
     const rows: RowChange[] = [];
     for (const list of this.#lists) rows.push(...(yield* list(written)));
     return rows;
@@ -125,16 +129,21 @@ export class Atomicity {
     const { other } = planned;
     const names = { main: nameOfMove(main), other: other.f };
     const inTurn = (order: readonly Role[], isEager = false): Reference =>
-      reference(`with ${order.length === 1 ? 'only ' : ''}${order.map((role) => names[role]).join(', then ')}`, {
-        kind: 'serial',
-        before,
-        main,
-        other,
-        order,
-        isEager,
-        after: [],
-      });
-    const hasBackground = Object.values(names).some((f) => this.#tools.rhythms.get(f)?.hasBackground);
+      reference(
+        `with ${order.length === 1 ? 'only ' : ''}${order.map((role) => names[role]).join(', then ')}`,
+        {
+          kind: 'serial',
+          before,
+          main,
+          other,
+          order,
+          isEager,
+          after: [],
+        },
+      );
+    const hasBackground = Object.values(names).some(
+      (f) => this.#tools.rhythms.get(f)?.hasBackground,
+    );
     return [
       inTurn(['other', 'main']),
       inTurn(['main', 'other']),
@@ -146,7 +155,11 @@ export class Atomicity {
   }
 
   /** Returns undefined if the outcome is that of the reference. */
-  #compare(outcome: Outcome, reference: Reference, all: readonly Reference[]): Mismatch | undefined {
+  #compare(
+    outcome: Outcome,
+    reference: Reference,
+    all: readonly Reference[],
+  ): Mismatch | undefined {
     const { trial } = outcome;
     const noise = new Noise();
     for (const { samples } of all) noise.learn(samples.map(changesIn));
@@ -155,7 +168,9 @@ export class Atomicity {
     const complete = all[0]?.samples.flatMap(changesIn) ?? [];
     if (trial.planned.kind === 'fault') noise.allowRetries(complete);
     // An application may log a failure in a table that no successful request writes.
-    const tables = new Set(all.flatMap(({ samples }) => samples.flatMap(changesIn)).map(({ table }) => table));
+    const tables = new Set(
+      all.flatMap(({ samples }) => samples.flatMap(changesIn)).map(({ table }) => table),
+    );
     const own = noise.linesOf(changesIn(outcome).filter(({ table }) => tables.has(table)));
     const theirs = noise.linesOf(expected);
     const wrongRoles = (['main', 'other'] as const).filter((role) => {
@@ -163,7 +178,12 @@ export class Atomicity {
       const hasSucceeded = sample?.trial[role]?.ending?.type === 'ok';
       return type !== 'info' && (type === 'ok') !== hasSucceeded;
     });
-    const mismatch = { reference, got: excessOf(own, theirs), wanted: excessOf(theirs, own), wrongRoles };
+    const mismatch = {
+      reference,
+      got: excessOf(own, theirs),
+      wanted: excessOf(theirs, own),
+      wrongRoles,
+    };
     return sizeOf(mismatch) === 0 ? undefined : mismatch;
   }
 
@@ -180,7 +200,9 @@ export class Atomicity {
     }
     const mismatches = references.map((one) => this.#compare(outcome, one, references));
     if (mismatches.includes(undefined)) return undefined;
-    return (mismatches as Mismatch[]).reduce((best, one) => (sizeOf(one) < sizeOf(best) ? one : best));
+    return (mismatches as Mismatch[]).reduce((best, one) =>
+      sizeOf(one) < sizeOf(best) ? one : best,
+    );
   }
 
   /** A timer may complete or undo the request. Its work on the rows of other cases does not count. */
@@ -188,9 +210,13 @@ export class Atomicity {
     const { run, timing, calls } = this.#tools;
     const { planned } = outcome.trial;
     const references = this.#referencesOf(planned);
-    const isAllowed = (): boolean => references.some((one) => !this.#compare(outcome, one, references));
-    const limitMs = calls.idleCalls.length > 0 || run.world.name === 'simulation' ? timing.recoveryMs : timing.patientMs;
-    for (let waitedMs = 0; waitedMs < limitMs && !isAllowed(); ) {
+    const isAllowed = (): boolean =>
+      references.some((one) => !this.#compare(outcome, one, references));
+    const limitMs =
+      calls.idleCalls.length > 0 || run.world.name === 'simulation'
+        ? timing.recoveryMs
+        : timing.patientMs;
+    for (let waitedMs = 0; waitedMs < limitMs && !isAllowed();) {
       const pauseMs = Math.min(limitMs, 3 * pauseAfterMs(waitedMs));
       yield* sleep(run.world, pauseMs);
       waitedMs += pauseMs;
@@ -201,7 +227,11 @@ export class Atomicity {
   }
 
   /** Runs the case and `check`. The finding is absent if the outcome is allowed, or if its cause is known already. */
-  *try(planned: PlanCase, look: () => Task, check: Check): Task<{ trial: Trial; finding?: AtomicFinding }> {
+  *try(
+    planned: PlanCase,
+    look: () => Task,
+    check: Check,
+  ): Task<{ trial: Trial; finding?: AtomicFinding }> {
     const references = this.#referencesOf(planned);
     for (let round = 0; ; round++) {
       // The changes of the first reference show which tables a fault may leave half done.
@@ -235,7 +265,9 @@ const sizeOf = ({ got, wanted, wrongRoles }: Mismatch): number =>
 
 /** Runs that use up shared data, such as a seeded voucher, show nothing about each other. */
 function isRepeated(samples: readonly Outcome[]): boolean {
-  const endings = samples.map(({ trial }) => `${trial.isReached} ${trial.main?.ending?.type} ${trial.other?.ending?.type}`);
+  const endings = samples.map(
+    ({ trial }) => `${trial.isReached} ${trial.main?.ending?.type} ${trial.other?.ending?.type}`,
+  );
   return new Set(endings).size <= 1 && samples.every(({ trial }) => trial.isReached);
 }
 
@@ -251,7 +283,8 @@ function describe(trial: Trial, { reference, got, wanted, wrongRoles }: Mismatch
     });
   const endingOf = (role: Role): string => {
     const { request, ending } = trial[role] as NonNullable<Trial[Role]>;
-    const [own, other] = ending?.type === 'ok' ? ['succeeds', 'does not'] : ['is refused', 'succeeds'];
+    const [own, other] =
+      ending?.type === 'ok' ? ['succeeds', 'does not'] : ['is refused', 'succeeds'];
     return `${request.operation.f} ${own}, but ${reference.title} it ${other}`;
   };
   return {

@@ -170,7 +170,10 @@ export class CallWatch implements CallObserver {
       sentNs,
       answeredNs: undefined,
       isPoll: owner ? !isWork(owner) : this.#idle.has(keyOf(step)),
-      isPipelined: previous !== undefined && previous.answeredNs === undefined && sentNs - previous.sentNs < 1e5,
+      isPipelined:
+        previous !== undefined &&
+        previous.answeredNs === undefined &&
+        sentNs - previous.sentNs < 1e5,
     };
     this.#seen.set(call, seen);
     this.#lastOfNodeNs.set(node, sentNs);

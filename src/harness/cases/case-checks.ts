@@ -9,7 +9,13 @@ import { headlineOf } from '../judge/finding-text.ts';
 import type { PlanCase, Send } from '../plan/plan-case.ts';
 import { Patience } from '../run/catch-up.ts';
 import type { Invariants } from '../run/invariants.ts';
-import { areAnswers, pauseAfterMs, readEverywhere, trialReadsOf, violationsWith } from '../run/trial-reads.ts';
+import {
+  areAnswers,
+  pauseAfterMs,
+  readEverywhere,
+  trialReadsOf,
+  violationsWith,
+} from '../run/trial-reads.ts';
 import type { Sender } from './requests.ts';
 import { type Actor, Stage, type Tools, Unplayable } from './stage.ts';
 import { storyOf } from './story.ts';
@@ -71,7 +77,8 @@ export class CaseChecks {
     if (!this.isOver && trial.victim !== undefined) yield* this.#awaitRestarts();
     if (!this.isOver && !mayWait) yield* this.look();
     const isCostly = this.#waitedMs > WAITING_SHARE * this.#limitMs && trial.victim === undefined;
-    if (mayWait) yield* this.#checkData(trial, !isCostly || this.#unsettled.length >= SHARED_WAIT_CASES);
+    if (mayWait)
+      yield* this.#checkData(trial, !isCostly || this.#unsettled.length >= SHARED_WAIT_CASES);
     if (!this.isOver && mayWait && mayLeaveStuck(trial)) {
       yield* this.#requireProgress(trial);
       this.#unsettled.push(trial);
@@ -94,9 +101,11 @@ export class CaseChecks {
   #noteEnd(last: Trial): void {
     if (!this.isOver) return;
     const entries = (this.#finding ?? this.#invariants.finding)?.anomaly?.entries ?? [];
-    const hasEntry = ({ stage }: Trial): boolean => stage.actors.some(({ entry }) => entries.includes(entry));
+    const hasEntry = ({ stage }: Trial): boolean =>
+      stage.actors.some(({ entry }) => entries.includes(entry));
     this.hasFailed = true;
-    if (!this.#tools.run.hasProblem) this.#note(this.#unsettled.findLast(hasEntry) ?? last, undefined);
+    if (!this.#tools.run.hasProblem)
+      this.#note(this.#unsettled.findLast(hasEntry) ?? last, undefined);
   }
 
   noteAtomic(trial: Trial, atomic: AtomicFinding): void {
@@ -112,9 +121,15 @@ export class CaseChecks {
   #record(trial: Trial, about: Pick<FailedCase, 'checker' | 'atomic'>): void {
     const { planned, stage } = trial;
     // An error counts only on a node on which its request has succeeded before.
-    const warmUps = about.checker === 'server-errors' ? sendsOf(planned).map(warmUpOf(planned)) : [];
+    const warmUps =
+      about.checker === 'server-errors' ? sendsOf(planned).map(warmUpOf(planned)) : [];
     const entries = stage.actors.filter(({ request }) => !request.isCopy).map(({ entry }) => entry);
-    const failed: FailedCase = { ...storyOf(trial), ...about, cases: [...warmUps, planned], entries };
+    const failed: FailedCase = {
+      ...storyOf(trial),
+      ...about,
+      cases: [...warmUps, planned],
+      entries,
+    };
     this.#tools.run.note('failed-case', failed);
     this.hasFailed = true;
   }
@@ -122,7 +137,8 @@ export class CaseChecks {
   *#awaitRestarts(): Task {
     const { run, timing } = this.#tools;
     if (!run.nemesis.supervisor.isRestarting) return;
-    while (run.nemesis.supervisor.isRestarting && !this.isOver) yield* sleep(run.world, timing.blockedMs);
+    while (run.nemesis.supervisor.isRestarting && !this.isOver)
+      yield* sleep(run.world, timing.blockedMs);
     const stage = this.#newStage();
     yield* stage.awaitServing(run.nodes);
     stage.expectAnyWork();
@@ -144,7 +160,8 @@ export class CaseChecks {
       if (!mayWait) return;
       const startMs = effortMsOf(run.world);
       // An application may pick up old work only when new work comes.
-      if (trial.victim !== undefined) yield* this.#repeat(trial, this.#tools.requests.senderAt(0), this.#newStage());
+      if (trial.victim !== undefined)
+        yield* this.#repeat(trial, this.#tools.requests.senderAt(0), this.#newStage());
       yield* this.#invariants.settleBetweenCases();
       if (!this.isOver) yield* this.#awaitChecks();
       this.#waitedMs += effortMsOf(run.world) - startMs;
@@ -154,7 +171,7 @@ export class CaseChecks {
 
   /** A timer may handle only a part of the work that days have left for it. */
   *#letTimersCatchUp({ stage }: Trial): Task {
-    for (let before = Infinity; ; ) {
+    for (let before = Infinity; ;) {
       const count = yield* this.#invariants.countWrong();
       if (count === 0 || count >= before) return;
       before = count;
@@ -168,10 +185,15 @@ export class CaseChecks {
     const { run } = this.#tools;
     const { plan, workload } = run;
     const { reads } = trialReadsOf(run);
-    const isOwn = ({ invariant, atomic }: (typeof workload.checkers)[number]): boolean => !invariant && !atomic;
+    const isOwn = ({ invariant, atomic }: (typeof workload.checkers)[number]): boolean =>
+      !invariant && !atomic;
     const canTry = reads.length === workload.final.operations(plan.workloadParams).length;
     if (!canTry || this.#isTimeSkipped || !workload.checkers.some(isOwn)) return [];
-    const { endings, entries } = yield* readEverywhere(run, reads.length === 0 ? [] : run.clientNodes, reads);
+    const { endings, entries } = yield* readEverywhere(
+      run,
+      reads.length === 0 ? [] : run.clientNodes,
+      reads,
+    );
     if (!endings.every(areAnswers)) return undefined;
     const violations = violationsWith(run, entries);
     const names = new Set(violations.map(({ checker }) => checker));
@@ -183,7 +205,11 @@ export class CaseChecks {
   *#awaitChecks(): Task {
     const { run } = this.#tools;
     const { reads, withinMs } = trialReadsOf(run);
-    const patience = new Patience(run, withinMs, ...(reads.length === 0 || withinMs === 0 ? [0] : []));
+    const patience = new Patience(
+      run,
+      withinMs,
+      ...(reads.length === 0 || withinMs === 0 ? [0] : []),
+    );
     let violations = yield* this.#violations();
     while (reads.length > 0 && !patience.isOver(violations, false)) {
       yield* sleep(run.world, pauseAfterMs(patience.waitedMs));
@@ -217,12 +243,15 @@ export class CaseChecks {
     const { run, requests } = this.#tools;
     const { world, plan, clientNodes } = run;
     const own = requests.senderAt(0);
-    const sender = clientNodes.includes(trial.victim ?? 0) ? { ...own, node: trial.victim as number } : own;
+    const sender = clientNodes.includes(trial.victim ?? 0)
+      ? { ...own, node: trial.victim as number }
+      : own;
     const failed: Actor[] = [];
     const startNs = world.nowNs();
     for (let stage = trial.stage.resume(); !this.isOver; stage = this.#newStage()) {
       const actor = yield* this.#repeat(trial, sender, stage);
-      if (actor?.ending === undefined || actor.ending.type === 'ok' || isRefusal(actor.ending)) return;
+      if (actor?.ending === undefined || actor.ending.type === 'ok' || isRefusal(actor.ending))
+        return;
       const { node, operation } = actor.request;
       const { progressMs } = plan.knobs;
       const isExcused = run.workload.system.kindOf?.(node, plan.cluster.nodes)?.progress === false;
@@ -230,7 +259,12 @@ export class CaseChecks {
       if (!run.succeededKinds.has(operation.f)) return;
       const waitedMs = (world.nowNs() - startNs) / 1e6;
       if (failed.push(actor) >= MIN_CALLS && waitedMs >= progressMs) {
-        run.note('stuck', { what: 'operation', node, first: failed[0]?.entry, calls: failed.length });
+        run.note('stuck', {
+          what: 'operation',
+          node,
+          first: failed[0]?.entry,
+          calls: failed.length,
+        });
         run.nemesis.decide(`node ${node} stopped serving ${operation.f}`);
         return;
       }
@@ -242,13 +276,18 @@ export class CaseChecks {
   *#letOthersWork(): Task {
     const { requests } = this.#tools;
     const stage = this.#newStage();
-    const others = requests.senders.flatMap((sender) => requests.draw(undefined, stage.subject, sender) ?? []);
-    yield* all(others.filter(({ references }) => references.length === 0).map((one) => stage.send(one)));
+    const others = requests.senders.flatMap(
+      (sender) => requests.draw(undefined, stage.subject, sender) ?? [],
+    );
+    yield* all(
+      others.filter(({ references }) => references.length === 0).map((one) => stage.send(one)),
+    );
   }
 }
 
 function mayLeaveStuck({ victim, stage }: Trial): boolean {
-  const isUnanswered = ({ ending }: Actor): boolean => ending?.type === 'info' && !isRefusal(ending);
+  const isUnanswered = ({ ending }: Actor): boolean =>
+    ending?.type === 'info' && !isRefusal(ending);
   return victim !== undefined || stage.actors.some(isUnanswered);
 }
 

@@ -113,25 +113,49 @@ export class CaseSearch {
     for (const f of kinds) if (!this.#checks.isOver) yield* this.#try(firstContact(f), false);
     if (!this.#checks.isOver) yield* this.#requireWorkingTest();
     yield* this.#checks.flush();
-    yield* this.#learn(kinds.map((f) => alone([], sendOf(f))), SHARES.all);
+    yield* this.#learn(
+      kinds.map((f) => alone([], sendOf(f))),
+      SHARES.all,
+    );
     this.#addTimers();
 
-    const ownCases = (scene: Scene): PlanCase[] => [...catalogue.stepwise(scene), ...catalogue.pairs(scene, true)];
-    yield* this.#tryAll([...ofScenes(ownCases), ...ofScenes((one) => catalogue.bursts(one))], SHARES.own);
+    const ownCases = (scene: Scene): PlanCase[] => [
+      ...catalogue.stepwise(scene),
+      ...catalogue.pairs(scene, true),
+    ];
+    yield* this.#tryAll(
+      [...ofScenes(ownCases), ...ofScenes((one) => catalogue.bursts(one))],
+      SHARES.own,
+    );
     const firstScenes = catalogue.scenes.length;
     for (let next = 0; next < catalogue.scenes.length; next++)
       yield* this.#learn(catalogue.sequences(catalogue.scenes[next] as Scene), SHARES.sequences);
     yield* this.#tryAll(
-      [...ofScenes(ownCases, firstScenes), ...ofScenes((one) => catalogue.pairs(one, false)), ...ofScenes((one) => catalogue.bursts(one))],
+      [
+        ...ofScenes(ownCases, firstScenes),
+        ...ofScenes((one) => catalogue.pairs(one, false)),
+        ...ofScenes((one) => catalogue.bursts(one)),
+      ],
       SHARES.pairs,
     );
 
-    yield* this.#tryAll(ofScenes((one) => catalogue.faults(one)), SHARES.all);
+    yield* this.#tryAll(
+      ofScenes((one) => catalogue.faults(one)),
+      SHARES.all,
+    );
     const lastOfEach = new Map(run.allNodes.map((node) => [faults.nameOf('kill', '', node), node]));
-    const restarts = [...lastOfEach].filter(([name, node]) => faults.allows(name, node) && this.#runsAllTheTime(node));
+    const restarts = [...lastOfEach].filter(
+      ([name, node]) => faults.allows(name, node) && this.#runsAllTheTime(node),
+    );
     const known = catalogue.scenes.length;
-    yield* this.#learn(restarts.map(([, node]) => alone([], { do: 'restart', node })), SHARES.all);
-    yield* this.#tryAll(ofScenes((one) => [...catalogue.faults(one), ...catalogue.pairs(one, false)], known), SHARES.all);
+    yield* this.#learn(
+      restarts.map(([, node]) => alone([], { do: 'restart', node })),
+      SHARES.all,
+    );
+    yield* this.#tryAll(
+      ofScenes((one) => [...catalogue.faults(one), ...catalogue.pairs(one, false)], known),
+      SHARES.all,
+    );
     yield* this.#tryAll(this.#backlog.splice(0), SHARES.all);
   }
 
@@ -142,7 +166,9 @@ export class CaseSearch {
 
   /** The writes of an idle application, such as the renewal of a lease. */
   #addTimers(): void {
-    const steps = this.#tools.calls.idleCalls.map((seen) => stepOf({ ...seen, step: { ...seen.step, nth: 0 } }));
+    const steps = this.#tools.calls.idleCalls.map((seen) =>
+      stepOf({ ...seen, step: { ...seen.step, nth: 0 } }),
+    );
     if (steps.length === 0) return;
     this.#addScene({ before: [], main: { do: 'idle' }, steps, entities: [] });
   }
@@ -169,7 +195,8 @@ export class CaseSearch {
       const stage = new Stage(this.#tools, requests.newSubject());
       for (const f of prngStream(run.plan.seed, `first-calls/${turn}`).shuffle(requests.kinds)) {
         try {
-          if (isWaiting) yield* stage.send(yield* stage.prepare(sendOf(f), requests.senderAt(turn)));
+          if (isWaiting)
+            yield* stage.send(yield* stage.prepare(sendOf(f), requests.senderAt(turn)));
         } catch (error) {
           if (!(error instanceof Unplayable)) throw error;
         }
@@ -221,7 +248,9 @@ export class CaseSearch {
     if (this.#checks.isOver) return;
     const scene = sceneOf(planned.before, first, undefined);
     const mayHaveNoise = first.move.do === 'send' && scene.steps.some((one) => one.isInBackground);
-    const second = mayHaveNoise ? (yield* this.#try({ ...planned, after: [] })).played[0] : undefined;
+    const second = mayHaveNoise
+      ? (yield* this.#try({ ...planned, after: [] })).played[0]
+      : undefined;
     this.#addScene(second && hasSucceeded(second) ? sceneOf(planned.before, first, second) : scene);
   }
 
@@ -252,13 +281,26 @@ export class CaseSearch {
   *finish(): Task {
     const { run } = this.#tools;
     const gaps: string[] = [];
-    const hasFinding = this.hasFailed || this.#checks.isOver || run.hasFailed || run.progress?.isBroken === true;
-    if (run.world.name !== 'simulation') gaps.push('days that pass for all nodes and services (use --world simulation)');
-    else if (!hasFinding && violationsWith(run, []).length === 0 && !this.#checks.hasBrokenInvariant)
+    const hasFinding =
+      this.hasFailed || this.#checks.isOver || run.hasFailed || run.progress?.isBroken === true;
+    if (run.world.name !== 'simulation')
+      gaps.push('days that pass for all nodes and services (use --world simulation)');
+    else if (
+      !hasFinding &&
+      violationsWith(run, []).length === 0 &&
+      !this.#checks.hasBrokenInvariant
+    )
       yield* run.waitFor('the cases in which time passes', this.#passTime());
     const { compared = 0, unsteady = [] } = this.#atomicity ?? {};
-    for (const f of unsteady) gaps.push(`\`atomic\` in some cases of ${f}, whose runs use up their data (let a request create it, with \`creates\`)`);
-    const coverage: CaseCoverage = { ...this.#coverage.summary(this.#backlog), gaps: [...this.#coverage.gaps, ...gaps], compared };
+    for (const f of unsteady)
+      gaps.push(
+        `\`atomic\` in some cases of ${f}, whose runs use up their data (let a request create it, with \`creates\`)`,
+      );
+    const coverage: CaseCoverage = {
+      ...this.#coverage.summary(this.#backlog),
+      gaps: [...this.#coverage.gaps, ...gaps],
+      compared,
+    };
     run.note('coverage', coverage);
   }
 
@@ -292,4 +334,5 @@ export class CaseSearch {
 
 function* nothing(): Task {}
 
-const hasSucceeded = ({ actor }: Played): boolean => actor === undefined || actor.ending?.type === 'ok';
+const hasSucceeded = ({ actor }: Played): boolean =>
+  actor === undefined || actor.ending?.type === 'ok';

@@ -1,6 +1,14 @@
 /** Lists the cases of the scenes that a run has learned. */
 import { type Move, type PlanCase, type Send, type StepFault, spans } from '../plan/plan-case.ts';
-import { areRelated, conflicts, idOfStep, type Scene, type SceneStep, sharesData, writes } from './scenes.ts';
+import {
+  areRelated,
+  conflicts,
+  idOfStep,
+  type Scene,
+  type SceneStep,
+  sharesData,
+  writes,
+} from './scenes.ts';
 import type { Tools } from './stage.ts';
 import { nameOfMove } from './story.ts';
 
@@ -14,7 +22,11 @@ const READS_MAX = 3;
 
 export const sendOf = (f: string): Send => ({ do: 'send', f });
 
-export const alone = (before: readonly Move[], main: Move, after: readonly Move[] = []): PlanCase => ({
+export const alone = (
+  before: readonly Move[],
+  main: Move,
+  after: readonly Move[] = [],
+): PlanCase => ({
   kind: 'alone',
   before,
   main,
@@ -60,9 +72,12 @@ export class Catalogue {
   #movesOf(scene: Scene): Pick<PlanCase, 'before' | 'main' | 'after'> {
     const { before, main } = scene;
     const { workload } = this.#tools.run;
-    if (workload.checkers.every(({ invariant, atomic }) => invariant ?? atomic)) return { before, main, after: [] };
+    if (workload.checkers.every(({ invariant, atomic }) => invariant ?? atomic))
+      return { before, main, after: [] };
     const reads = this.#requests.filter(
-      (other) => workload.clients?.isRead?.(nameOfMove(other.main)) && (other === scene || areRelated(scene, other)),
+      (other) =>
+        workload.clients?.isRead?.(nameOfMove(other.main)) &&
+        (other === scene || areRelated(scene, other)),
     );
     const names = [...new Set(reads.map((one) => nameOfMove(one.main)))];
     return { before, main, after: names.slice(0, READS_MAX).map(sendOf) };
@@ -77,7 +92,9 @@ export class Catalogue {
       return own.length === 0 || own.some((other) => areRelated(scene, other));
     });
     return this.#fresh(
-      kinds.map((f) => alone([...before, main], sendOf(f), f === main.f ? Array(REPEATS - 2).fill(main) : [])),
+      kinds.map((f) =>
+        alone([...before, main], sendOf(f), f === main.f ? Array(REPEATS - 2).fill(main) : []),
+      ),
     );
   }
 
@@ -86,14 +103,21 @@ export class Catalogue {
     const isWatched = checkers.some(({ invariant }) => invariant?.kind === 'always-empty');
     const commits = scene.steps.filter(({ isCommitted }) => isCommitted);
     const isOfRequest = scene.main.do === 'send';
-    return isWatched && isOfRequest && commits.length > 1 ? [{ kind: 'stepwise', ...this.#movesOf(scene) }] : [];
+    return isWatched && isOfRequest && commits.length > 1
+      ? [{ kind: 'stepwise', ...this.#movesOf(scene) }]
+      : [];
   }
 
   bursts(scene: Scene): PlanCase[] {
     if (scene.main.do !== 'send' || scene.steps.length < 2) return [];
     const moves = this.#movesOf(scene);
-    const cases = [true, false].map((isSpread): PlanCase => ({ kind: 'burst', copies: BURST_COPIES, isSpread, ...moves }));
-    return this.#fresh(writes(scene) ? cases : cases.slice(0, 1), (one) => ({ ...one, before: [] }));
+    const cases = [true, false].map(
+      (isSpread): PlanCase => ({ kind: 'burst', copies: BURST_COPIES, isSpread, ...moves }),
+    );
+    return this.#fresh(writes(scene) ? cases : cases.slice(0, 1), (one) => ({
+      ...one,
+      before: [],
+    }));
   }
 
   /** The steps before which another request may change what the scene has seen, or see what it has changed. */
@@ -114,7 +138,8 @@ export class Catalogue {
     const send = other.main as Send;
     const isSame = nameOfMove(scene.main) === send.f;
     // Other checks may rely on values that are unique.
-    const mayRepeat = requests.source.isIdempotent(send.f) || run.workload.checkers.every(({ atomic }) => atomic);
+    const mayRepeat =
+      requests.source.isIdempotent(send.f) || run.workload.checkers.every(({ atomic }) => atomic);
     const variants = {
       copy: isSame && mayRepeat,
       swapped: other.entities.some((reference) => reference.endsWith(':2')),
@@ -130,14 +155,18 @@ export class Catalogue {
     const { requests } = this.#tools;
     if (main.do === 'restart' && main.node === requests.senderAt(0).node) return [];
     const others = this.#requests.filter(
-      (other) => (nameOfMove(other.main) === nameOfMove(main)) === isWithItself && areRelated(scene, other),
+      (other) =>
+        (nameOfMove(other.main) === nameOfMove(main)) === isWithItself && areRelated(scene, other),
     );
     return this.#fresh(
       others.flatMap((other) => {
-        const isDeeper = !isWithItself && main.do === 'send' && isPrefix(scene.before, other.before);
+        const isDeeper =
+          !isWithItself && main.do === 'send' && isPrefix(scene.before, other.before);
         const moves = { ...this.#movesOf(scene), ...(isDeeper && { before: other.before }) };
         return this.#variantsOf(scene, other).flatMap((send) =>
-          this.#holds(scene, other).map(({ step }): PlanCase => ({ kind: 'pair', step, other: send, ...moves })),
+          this.#holds(scene, other).map(
+            ({ step }): PlanCase => ({ kind: 'pair', step, other: send, ...moves }),
+          ),
         );
       }),
     );
@@ -161,8 +190,14 @@ export class Catalogue {
       const own = (['lost-reply', 'kill', 'error'] as const)
         .filter((fault) => wanted[fault] && isAllowed(fault))
         .map((fault): PlanCase => ({ kind: 'fault', step, fault, ...moves }));
-      const mayBeOvertaken = hasBackground && !isInBackground && canWait && steps.slice(0, index).some((one) => one.isCommitted);
-      return mayBeOvertaken && isAllowed('delay') ? [{ kind: 'delay', step, ...moves } as const, ...own] : own;
+      const mayBeOvertaken =
+        hasBackground &&
+        !isInBackground &&
+        canWait &&
+        steps.slice(0, index).some((one) => one.isCommitted);
+      return mayBeOvertaken && isAllowed('delay')
+        ? [{ kind: 'delay', step, ...moves } as const, ...own]
+        : own;
     });
     return this.#fresh(cases, stepKeyOf);
   }
@@ -171,10 +206,14 @@ export class Catalogue {
   passages(): PlanCase[] {
     const writing = this.#requests.filter(writes);
     const firsts = writing.filter(({ before }) => before.length === 0).map(({ main }) => main);
-    const cases = spans.map((span) => alone(firsts, { do: 'skip-time', span }, [...firsts, ...firsts]));
+    const cases = spans.map((span) =>
+      alone(firsts, { do: 'skip-time', span }, [...firsts, ...firsts]),
+    );
     for (const span of spans) {
       for (const scene of writing) {
-        const related = this.#requests.filter((other) => other.main !== scene.main && areRelated(scene, other));
+        const related = this.#requests.filter(
+          (other) => other.main !== scene.main && areRelated(scene, other),
+        );
         const names = new Set(related.map(({ main }) => nameOfMove(main)));
         const after = [...Array.from(names, sendOf), scene.main];
         cases.push(alone([...scene.before, scene.main], { do: 'skip-time', span }, after));
@@ -187,7 +226,9 @@ export class Catalogue {
   longWaits(scene: Scene): PlanCase[] {
     const { faults } = this.#tools;
     const isAllowed = ({ step: { service }, node }: SceneStep): boolean =>
-      (['pause', 'delay'] as const).every((fault) => faults.allows(faults.nameOf(fault, service, node), node));
+      (['pause', 'delay'] as const).every((fault) =>
+        faults.allows(faults.nameOf(fault, service, node), node),
+      );
     const steps = writes(scene) && scene.main.do !== 'restart' ? scene.steps.slice(1) : [];
     const { before, main } = scene;
     const cases = steps
@@ -198,4 +239,9 @@ export class Catalogue {
 }
 
 const stepKeyOf = (one: PlanCase): unknown =>
-  'step' in one && [one.kind, 'fault' in one && one.fault, nameOfMove(one.main), idOfStep(one.step)];
+  'step' in one && [
+    one.kind,
+    'fault' in one && one.fault,
+    nameOfMove(one.main),
+    idOfStep(one.step),
+  ];

@@ -56,10 +56,13 @@ export class Coverage {
   /** `left` are the cases for which there was no time. */
   summary(left: readonly PlanCase[]): Pick<CaseCoverage, 'kinds' | 'steps' | 'unreached'> {
     const all = [...this.#ran, ...left.map(kindOf)];
-    const count = (some: readonly string[], kind: string): number => some.filter((one) => one === kind).length;
+    const count = (some: readonly string[], kind: string): number =>
+      some.filter((one) => one === kind).length;
     const kinds = [...new Set(Object.values(KINDS))].filter((kind) => all.includes(kind));
     return {
-      kinds: Object.fromEntries(kinds.map((kind) => [kind, { ran: count(this.#ran, kind), known: count(all, kind) }])),
+      kinds: Object.fromEntries(
+        kinds.map((kind) => [kind, { ran: count(this.#ran, kind), known: count(all, kind) }]),
+      ),
       steps: this.#steps.size,
       unreached: [...this.#missed].flatMap(([id, text]) => (this.#reached.has(id) ? [] : text)),
     };

@@ -60,7 +60,8 @@ function* reach(
   const reached = new Signal();
   let caught: SeenCall | undefined;
   stage.trap = (seen, at) => {
-    if (at !== moment || seen.step.nth !== step.nth || keyOf(seen.step) !== keyOf(step)) return undefined;
+    if (at !== moment || seen.step.nth !== step.nth || keyOf(seen.step) !== keyOf(step))
+      return undefined;
     caught = seen;
     stage.trap = undefined;
     // The case must not go on inside the delivery of the call.
@@ -112,7 +113,9 @@ function* readyBoth(
   }
   const first = yield* stage.prepare(main, requests.senderAt(0));
   const second =
-    other.variant === 'copy' ? requests.copyOf(first, sender.node) : yield* stage.prepare(other, sender);
+    other.variant === 'copy'
+      ? requests.copyOf(first, sender.node)
+      : yield* stage.prepare(other, sender);
   stage.roles.set(first, 'main').set(second, 'other');
   return { main: stage.send(first), other: stage.send(second) };
 }
@@ -121,7 +124,10 @@ function* readyBoth(
 function* runUntilBlocked(stage: Stage, f: string, job: Job<unknown>, limitMs: number): Task {
   const { run, rhythms, timing } = stage.tools;
   const lengthMs = rhythms.get(f)?.lengthMs ?? HOLD_MS;
-  yield* race(job.done.wait(), sleep(run.world, Math.min(HOLD_MS, 2 * lengthMs + timing.blockedMs)));
+  yield* race(
+    job.done.wait(),
+    sleep(run.world, Math.min(HOLD_MS, 2 * lengthMs + timing.blockedMs)),
+  );
   if (job.done.hasFired) yield* stage.pause(limitMs);
 }
 
@@ -161,7 +167,11 @@ function* longWait(stage: Stage, planned: Case<'delay' | 'time'>, hooks: Hooks):
   const { job, seen } = yield* reach(stage, task, planned, (one) => hold(stage, one));
   if (seen === undefined) return { main: yield* job.result(), isReached: false };
   const { service, node } = seen.call.line;
-  const heal = faults.record(faults.nameOf('delay', service, node), node, `${seen.step.name} waits`);
+  const heal = faults.record(
+    faults.nameOf('delay', service, node),
+    node,
+    `${seen.step.name} waits`,
+  );
   if (kind === 'time') yield* stage.skipTime('midnight');
   yield* stage.pause(timing.endlessMs);
   const other = rival && new Job(stage, stage.send(rival));
@@ -169,7 +179,12 @@ function* longWait(stage: Stage, planned: Case<'delay' | 'time'>, hooks: Hooks):
   if (kind === 'delay') yield* hooks.look();
   release(stage, seen);
   yield* heal();
-  return { main: yield* job.result(), other: other && (yield* other.result()), isReached: true, victim: node };
+  return {
+    main: yield* job.result(),
+    other: other && (yield* other.result()),
+    isReached: true,
+    victim: node,
+  };
 }
 
 const FAULT_MARKS = {
@@ -189,7 +204,11 @@ function* fault(stage: Stage, planned: Case<'fault'>, hooks: Hooks): Task<Perfor
     const { service, node } = one.call.line;
     stage.marks.set(one, FAULT_MARKS[how]);
     if (how === 'kill') return 'silence';
-    healed = faults.record(faults.nameOf(how, service, node), node, `${step.name}: ${FAULT_MARKS[how]}`)();
+    healed = faults.record(
+      faults.nameOf(how, service, node),
+      node,
+      `${step.name}: ${FAULT_MARKS[how]}`,
+    )();
     return 'reset';
   });
   if (seen === undefined) return { main: yield* job.result(), isReached: false };
@@ -218,7 +237,7 @@ function* inRounds<T>(
   };
   calls.beginMove();
   const job = new Job(stage, all(tasks));
-  for (let round = 0; round < ROUNDS_MAX && !(job.done.hasFired && held.length === 0); ) {
+  for (let round = 0; round < ROUNDS_MAX && !(job.done.hasFired && held.length === 0);) {
     yield* sleep(run.world, held.length > 0 ? 0 : timing.gapMs);
     if (held.length === 0) continue;
     yield* between(held);
@@ -264,7 +283,7 @@ function* burst(stage: Stage, planned: Case<'burst'>, hooks: Hooks): Task<Perfor
   }
   function* gather(held: readonly SeenCall[]): Task {
     const open = (): number => stage.actors.filter(({ ending }) => ending === undefined).length;
-    for (let silentMs = 0; held.length < open() && silentMs < timing.blockedMs; ) {
+    for (let silentMs = 0; held.length < open() && silentMs < timing.blockedMs;) {
       const { length } = held;
       yield* sleep(run.world, timing.gapMs);
       silentMs = held.length > length ? 0 : silentMs + timing.gapMs;
@@ -284,6 +303,15 @@ function* alone(stage: Stage, { main }: Case<'alone'>, hooks: Hooks): Task<Perfo
 }
 
 export function perform(stage: Stage, planned: PlanCase, hooks: Hooks): Task<Performance> {
-  const experiments = { alone, stepwise, fault, pair, serial, burst, delay: longWait, time: longWait };
+  const experiments = {
+    alone,
+    stepwise,
+    fault,
+    pair,
+    serial,
+    burst,
+    delay: longWait,
+    time: longWait,
+  };
   return experiments[planned.kind](stage, planned as never, hooks);
 }

@@ -25,7 +25,10 @@ export function merged(changes: readonly RowChange[]): RowChange[] {
 export const rowOf = ({ table, key }: RowChange): string => `${table} ${key}`;
 
 /** `names` has a name for the id of each request, so that a value is recognized by the request that has sent it. */
-export function changesOf(rows: readonly RowChange[], names: ReadonlyMap<string, string>): Change[] {
+export function changesOf(
+  rows: readonly RowChange[],
+  names: ReadonlyMap<string, string>,
+): Change[] {
   const textOf = (value: unknown): string =>
     JSON.stringify(value ?? null)
       .replace(TIME, '<time>')
@@ -41,7 +44,8 @@ export function changesOf(rows: readonly RowChange[], names: ReadonlyMap<string,
     });
   }
   return rows.map(({ table, before, after }): Change => {
-    if (before && after) return { table, verb: 'updates', properties: new Map(differences(before, after)) };
+    if (before && after)
+      return { table, verb: 'updates', properties: new Map(differences(before, after)) };
     const cells = Object.entries(before ?? after ?? {});
     const properties = new Map(cells.map(([column, value]) => [column, textOf(value)]));
     return { table, verb: before ? 'deletes from' : 'inserts into', properties };
@@ -58,7 +62,8 @@ export class Noise {
   learn(samples: readonly (readonly Change[])[]): boolean {
     const [first, ...others] = samples.map((changes) => {
       const values = new Map<string, string[]>();
-      const add = (place: string, text: string): void => void values.set(place, [...(values.get(place) ?? []), text]);
+      const add = (place: string, text: string): void =>
+        void values.set(place, [...(values.get(place) ?? []), text]);
       for (const change of changes) {
         if (change.verb !== 'updates') add(placeOf(change), '');
         for (const [property, text] of change.properties) add(placeOf(change, property), text);
@@ -87,9 +92,13 @@ export class Noise {
   linesOf(changes: readonly Change[]): Line[] {
     return changes.flatMap((change) => {
       const { table, verb } = change;
-      const kept = [...change.properties].filter(([name]) => !this.#places.has(placeOf(change, name)));
+      const kept = [...change.properties].filter(
+        ([name]) => !this.#places.has(placeOf(change, name)),
+      );
       if (this.#places.has(placeOf(change)) || (verb === 'updates' && kept.length === 0)) return [];
-      const cells = kept.map(([name, text]) => `${name}${name.endsWith(DIFFERENCE) ? ' ' : '='}${text}`);
+      const cells = kept.map(
+        ([name, text]) => `${name}${name.endsWith(DIFFERENCE) ? ' ' : '='}${text}`,
+      );
       return { table, action: `${verb} ${table}`, cells };
     });
   }

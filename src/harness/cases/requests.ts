@@ -118,7 +118,11 @@ export class Requests {
     const { anchor } = subject;
     let best: { operation: DrawnOperation; label: string; id: number; client: number } | undefined;
     let candidates = 0;
-    for (let turn = 0; turn < (best ? CANDIDATES : 3) * triesMax && candidates < CANDIDATES; turn++) {
+    for (
+      let turn = 0;
+      turn < (best ? CANDIDATES : 3) * triesMax && candidates < CANDIDATES;
+      turn++
+    ) {
       // The kind may depend on the id or on the client, so later turns vary these too.
       const isStuck = best === undefined && turn >= triesMax;
       const id = this.#freshId(subject.remainder + (isStuck ? turn - triesMax : 0));
@@ -131,7 +135,8 @@ export class Requests {
       if (isRepeated && canonicalJson(operation) === canonicalJson(anchor.operation)) continue;
       const isBetter =
         best === undefined ||
-        (anchor && similarity(operation, anchor.operation) > similarity(best.operation, anchor.operation));
+        (anchor &&
+          similarity(operation, anchor.operation) > similarity(best.operation, anchor.operation));
       if (isBetter) best = { operation, label, id, client };
       candidates++;
       const hasNoChoice = operation.key === undefined && (operation.value ?? id) === id;
@@ -175,8 +180,11 @@ export class Requests {
 
   *send(request: Request): Task<Ending & { readonly created?: CreatedEntity }> {
     const { client, node, operation, choices, isCopy } = request;
-    const place = isCopy ? -1 : this.#free.findIndex((one) => one.client === client && one.node === node);
-    const runner = place < 0 ? this.#open(request) : (this.#free.splice(place, 1)[0]?.runner as ClientRunner);
+    const place = isCopy
+      ? -1
+      : this.#free.findIndex((one) => one.client === client && one.node === node);
+    const runner =
+      place < 0 ? this.#open(request) : (this.#free.splice(place, 1)[0]?.runner as ClientRunner);
     const ending = yield* runner.runOne(operation, choices);
     if (isCopy) yield* runner.close(CLOSE_TIMEOUT_MS);
     else this.#free.unshift({ client, node, runner });

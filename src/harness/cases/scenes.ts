@@ -47,10 +47,12 @@ export function stepOf(seen: SeenCall, actor?: Played['actor']): SceneStep {
 export function sceneOf(before: readonly Move[], first: Played, second: Played | undefined): Scene {
   const { move, actor, work } = first;
   const again = second && new Set(second.work.map(({ step }) => idOfStep(step)));
-  const steps = work.map((seen) => stepOf(seen, actor)).filter(({ step, isInBackground }) => {
-    // The first run may also have filled a cache.
-    return step.nth <= REPEATS_MAX && (!isInBackground || again?.has(idOfStep(step)) !== false);
-  });
+  const steps = work
+    .map((seen) => stepOf(seen, actor))
+    .filter(({ step, isInBackground }) => {
+      // The first run may also have filled a cache.
+      return step.nth <= REPEATS_MAX && (!isInBackground || again?.has(idOfStep(step)) !== false);
+    });
   const created = actor?.ending?.created as { readonly kind: string } | undefined;
   const entities = [...(actor?.request.references ?? []), ...(created ? [created.kind] : [])];
   return { before, main: move, steps, entities };
@@ -58,7 +60,10 @@ export function sceneOf(before: readonly Move[], first: Played, second: Played |
 
 /** Two runs with one signature have taken the same path through the application. */
 export function signatureOf({ move, actor, work }: Played): string {
-  const steps = work.map((seen) => `${keyOf(seen.step)}${hasEmptyReply(seen) && seen.meaning.effect === 'write' ? ' in vain' : ''}`);
+  const steps = work.map(
+    (seen) =>
+      `${keyOf(seen.step)}${hasEmptyReply(seen) && seen.meaning.effect === 'write' ? ' in vain' : ''}`,
+  );
   return JSON.stringify([nameOfMove(move), actor?.ending?.type, [...new Set(steps)].sort()]);
 }
 
@@ -78,4 +83,5 @@ export const sharesData = (one: Scene, other: Scene): boolean =>
 /** A view or a trigger can hide the table on which two requests meet. */
 export const areRelated = (one: Scene, other: Scene): boolean =>
   sharesData(one, other) ||
-  ((writes(one) || writes(other)) && one.entities.some((entity) => other.entities.includes(entity)));
+  ((writes(one) || writes(other)) &&
+    one.entities.some((entity) => other.entities.includes(entity)));

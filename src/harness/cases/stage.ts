@@ -20,7 +20,10 @@ export interface Tools {
   readonly requests: Requests;
   readonly faults: CaseFaults;
   /** By the name of a request, once it has run alone. */
-  readonly rhythms: Map<string, Rhythm & { readonly lengthMs: number; readonly hasBackground: boolean }>;
+  readonly rhythms: Map<
+    string,
+    Rhythm & { readonly lengthMs: number; readonly hasBackground: boolean }
+  >;
 }
 
 /** A request that has been sent. */
@@ -101,9 +104,13 @@ export class Stage {
   #list(seen: SeenCall): void {
     if (this.#listed.has(seen)) return;
     const { line } = seen.call;
-    const candidates = [...this.#open].filter(({ request, isHeld }) => request.node === line.node && !isHeld);
+    const candidates = [...this.#open].filter(
+      ({ request, isHeld }) => request.node === line.node && !isHeld,
+    );
     const last = this.#owners.get(line);
-    const actor = seen.isPoll ? undefined : (candidates.find((one) => one === last) ?? candidates.at(-1));
+    const actor = seen.isPoll
+      ? undefined
+      : (candidates.find((one) => one === last) ?? candidates.at(-1));
     this.#owners.set(line, actor);
     this.#listed.set(seen, actor);
     this.happenings.push({ is: 'call', seen, actor });
@@ -161,7 +168,11 @@ export class Stage {
   /** The first entity of a kind that a case creates is the one that its later requests use. */
   *send(request: Request, reference?: string): Task<Actor> {
     const { run, requests, rhythms } = this.tools;
-    const actor: Actor = { request, entry: run.recorder.entries.length, startNs: run.world.nowNs() };
+    const actor: Actor = {
+      request,
+      entry: run.recorder.entries.length,
+      startNs: run.world.nowNs(),
+    };
     this.happenings.push({ is: 'begin', actor });
     this.#pending.push(rhythms.get(request.operation.f));
     this.#open.add(actor);
@@ -212,7 +223,9 @@ export class Stage {
     while (calls.isBusy) yield* sleep(run.world, 1);
     machines.skipTime(lengthOfSpan(span, machines.wallMs()));
     requests.logOut();
-    this.note(`${describeSpan(span)} for all nodes and services: it is ${new Date(machines.wallMs()).toISOString().slice(0, 16).replace('T', ' ')}`);
+    this.note(
+      `${describeSpan(span)} for all nodes and services: it is ${new Date(machines.wallMs()).toISOString().slice(0, 16).replace('T', ' ')}`,
+    );
     this.expectAnyWork();
   }
 

@@ -70,7 +70,8 @@ function callText({ request: { operation, choices } }: Actor): string {
 function endingText({ ending, request }: Actor): string {
   const { type, error, value } = ending ?? {};
   if (type !== 'ok') return `${type === 'fail' ? 'refused' : 'outcome unknown'}: ${error}`;
-  const result = value === undefined || value === request.operation.value ? '' : ` ${valueWords(value)}`;
+  const result =
+    value === undefined || value === request.operation.value ? '' : ` ${valueWords(value)}`;
   return shortened(`ok${result}`, STEP_MAX);
 }
 
@@ -79,7 +80,9 @@ export function storyOf({ planned, stage, main, other }: Trial): CaseStory {
   const { plan } = stage.tools.run;
   const shown = [main, other].filter((actor) => actor !== undefined);
   const columns = shown.map(({ request }) => `${request.operation.f} on node ${request.node}`);
-  const mainAt = stage.happenings.findIndex((one) => one.is === 'begin' && shown.includes(one.actor));
+  const mainAt = stage.happenings.findIndex(
+    (one) => one.is === 'begin' && shown.includes(one.actor),
+  );
   const columnOf = (seen: SeenCall, actor: Actor | undefined): number => {
     if (actor !== undefined) return shown.indexOf(actor);
     const name = `in the background on ${nodeNameIn(plan, seen.call.line.node)}`;
@@ -95,24 +98,32 @@ export function storyOf({ planned, stage, main, other }: Trial): CaseStory {
     if (!('seen' in happening)) {
       const { actor } = happening;
       const column = shown.indexOf(actor);
-      if (happening.is === 'begin') return column < 0 ? [] : { column, text: `→ ${callText(actor)}` };
+      if (happening.is === 'begin')
+        return column < 0 ? [] : { column, text: `→ ${callText(actor)}` };
       if (column >= 0) return { column, text: `← ${endingText(actor)}` };
       const isOfBurst = planned.kind === 'burst' && actor.startNs === main?.startNs;
       return isOfBurst ? [] : { text: `${callText(actor)} → ${endingText(actor)}` };
     }
     const { seen, actor } = happening;
     const isAside = actor === undefined ? index < mainAt : !shown.includes(actor);
-    const isOfPoll = seen.meaning.effect === 'control' && (!actor || !usedLines.has(seen.call.line));
+    const isOfPoll =
+      seen.meaning.effect === 'control' && (!actor || !usedLines.has(seen.call.line));
     if (isAside || isOfPoll) return [];
     const column = columnOf(seen, actor);
     const { request, reply } = seen.call;
     const mark = happening.is === 'call' ? stage.marks.get(seen) : undefined;
     if (happening.is === 'call' && mark !== undefined && stage.wasReleased(seen))
       return { column, text: '', mark };
-    return { column, text: textOf(request), ...(reply && { reply: textOf(reply) }), ...(mark && { mark }) };
+    return {
+      column,
+      text: textOf(request),
+      ...(reply && { reply: textOf(reply) }),
+      ...(mark && { mark }),
+    };
   }
   const all = stage.happenings.flatMap(rowsOf);
   const omitted = all.length - ROWS_MAX;
-  const rows = omitted <= 1 ? all : all.toSpliced(ROWS_MAX / 2, omitted, { text: `… ${omitted} more lines` });
+  const rows =
+    omitted <= 1 ? all : all.toSpliced(ROWS_MAX / 2, omitted, { text: `… ${omitted} more lines` });
   return { title: titleOf(planned), columns, rows };
 }

@@ -19,7 +19,12 @@ export interface TrialHooks extends Hooks {
   end(stage: Stage): Task;
 }
 
-export function* tryCase(tools: Tools, planned: PlanCase, subject: Subject, hooks: TrialHooks): Task<Trial> {
+export function* tryCase(
+  tools: Tools,
+  planned: PlanCase,
+  subject: Subject,
+  hooks: TrialHooks,
+): Task<Trial> {
   const stage = new Stage(tools, subject);
   try {
     for (const move of planned.before) yield* stage.play(move);

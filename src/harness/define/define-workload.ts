@@ -60,7 +60,12 @@ import { type InvariantDefinition, invariantCheckers, NO_INVARIANT } from './inv
 import { type DefinedSystem, type OpaqueWorkload, systemIn } from './opaque.ts';
 import { forbidBroken, thrownAssertion, withAssertions } from './own-assertions.ts';
 import { watchCalls } from './partly-done.ts';
-import { checkMilliseconds, refuseUnknownMembers, requireMembers, withCheckedChance } from './required-members.ts';
+import {
+  checkMilliseconds,
+  refuseUnknownMembers,
+  requireMembers,
+  withCheckedChance,
+} from './required-members.ts';
 import { judgeBothWays, staysVoid } from './void-answers.ts';
 
 /** A function that checks the operations of a run, such as `checkSetFull`. */

@@ -84,7 +84,12 @@ export function* drawOperations(
 }
 
 /** Throws a HarnessError if `draw` fails. */
-export function drawOne(source: OperationSource, prng: Prng, id: number, client: DrawnClient): Draft {
+export function drawOne(
+  source: OperationSource,
+  prng: Prng,
+  id: number,
+  client: DrawnClient,
+): Draft {
   try {
     const found: Assertion[] = [];
     const draft = withAssertions(found, () => source.draw(prng, id, client));

@@ -12,8 +12,7 @@ import type { HttpResponse } from './http-exchange.ts';
 
 /** The kind of the entity, or an object with one function that returns the id of an entity of that kind. */
 export type Creates<Value> =
-  | string
-  | Readonly<Record<string, (response: HttpResponse, value: Value) => EntityId>>;
+  string | Readonly<Record<string, (response: HttpResponse, value: Value) => EntityId>>;
 
 const REFERENCE = /\{([a-z]\w*(?::[2-9])?)\}/gi;
 
@@ -43,7 +42,9 @@ export function createdBy(
       : creates[kind]?.(response, value as never);
   if (typeof id === 'bigint') return { kind, id: `${id}` };
   if (typeof id === 'string' || typeof id === 'number') return { kind, id };
-  throw new TypeError(`the id of the new ${kind} must be a string or a number, but is ${typeof id}`);
+  throw new TypeError(
+    `the id of the new ${kind} must be a string or a number, but is ${typeof id}`,
+  );
 }
 
 /** Returns a copy in which each string is replaced. */

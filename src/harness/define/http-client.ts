@@ -221,13 +221,14 @@ export class NodeHttpClient implements HttpClient {
 
   /** A copy may go to any node, as behind a load balancer. Only the client's own node decides the result, so that a stuck node is noticed. */
   async #sendRepeatedly(given: HttpRequest): Promise<HttpResponse> {
-    const { prng, timeoutMs, copies: given } = this.#scope;
+    const { prng, timeoutMs } = this.#scope;
     const headers = { 'idempotency-key': idempotencyKey(prng), ...given.headers };
     const request = { ...given, headers };
     const patienceMs = Math.ceil(timeoutMs / ATTEMPTS);
-    const copies = given === undefined && prng.chance(TWICE_PER_MILLE)
-      ? [this.#send(prng.pick([...this.#nodes.keys()]), request, patienceMs)]
-      : [];
+    const copies =
+      this.#scope.copies === undefined && prng.chance(TWICE_PER_MILLE)
+        ? [this.#send(prng.pick([...this.#nodes.keys()]), request, patienceMs)]
+        : [];
     const own = this.#retry(request, patienceMs);
     await Promise.allSettled([own, ...copies]);
     return await own;

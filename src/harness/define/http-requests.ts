@@ -10,7 +10,14 @@ import { checkArgument, RULES, type Rule } from '../support/arguments.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { noteCredentials, noteSecrets } from '../support/secrets.ts';
 import type { Draft } from './drawn-operations.ts';
-import { CREATES, type Creates, createdBy, kindCreatedBy, referencesIn, withEntities } from './entities.ts';
+import {
+  CREATES,
+  type Creates,
+  createdBy,
+  kindCreatedBy,
+  referencesIn,
+  withEntities,
+} from './entities.ts';
 import {
   type HttpClient,
   HttpError,
@@ -216,8 +223,11 @@ class HttpWorkload {
       }
       operations[f] = async (client, draft, use) => {
         const plain = requestOf(request, draft);
-        const response = await client.request(use.entities ? withEntities(plain, use.entities) : plain);
-        if (request.creates !== undefined) use.created = createdBy(request.creates, response, draft.value);
+        const response = await client.request(
+          use.entities ? withEntities(plain, use.entities) : plain,
+        );
+        if (request.creates !== undefined)
+          use.created = createdBy(request.creates, response, draft.value);
         return request.result === undefined ? response.body : request.result(response);
       };
     }

@@ -86,7 +86,9 @@ export class Facts {
   get timeless(): readonly Operation[] {
     const endNs = this.startOf('time');
     const { operations } = this;
-    return endNs === undefined ? operations : operations.filter(({ invoke }) => invoke.time < endNs);
+    return endNs === undefined
+      ? operations
+      : operations.filter(({ invoke }) => invoke.time < endNs);
   }
 
   /** The first entry that breaks the rules of a history. */

@@ -246,7 +246,11 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
 }
 
 /** Only the links to the services of `uses` show the steps of a request. */
-function casesOf(runnable: Runnable, kinds: readonly FaultKind[], timeLimitMs: number): Plan['cases'] {
+function casesOf(
+  runnable: Runnable,
+  kinds: readonly FaultKind[],
+  timeLimitMs: number,
+): Plan['cases'] {
   const hasSteps = Object.values(runnable.system.uses ?? {}).some(({ showsCalls }) => showsCalls);
   if (!hasSteps || asWorkload(runnable)?.clients?.requests === undefined) return undefined;
   return { limitMs: Math.ceil(CASES_SHARE * timeLimitMs), faults: kinds.map(({ name }) => name) };

@@ -68,7 +68,11 @@ export type DrawnOperation = Pick<PlanOperation, 'f' | 'key' | 'value'>;
 /** What a run has to know to send operations of its own choice. */
 export interface RequestSource {
   /** Generates one operation of any kind. */
-  draw(prng: Prng, id: number, client: { readonly client: number; readonly node: number }): DrawnOperation;
+  draw(
+    prng: Prng,
+    id: number,
+    client: { readonly client: number; readonly node: number },
+  ): DrawnOperation;
   /** The references to the entities that the operation needs. */
   referencesOf(operation: DrawnOperation): readonly string[];
   /** The kind of entity that the operation creates. */

@@ -21,7 +21,10 @@ const coverageOf = (source: FactSource): CaseCoverage | undefined =>
 export function checkAtomic(evidence: Evidence): CheckResult {
   const findings = new Findings();
   const notes = factsOf(evidence).notes('failed-case');
-  findings.looked = Math.max(notes.filter(({ value }) => value.atomic).length, coverageOf(evidence)?.compared ?? 0);
+  findings.looked = Math.max(
+    notes.filter(({ value }) => value.atomic).length,
+    coverageOf(evidence)?.compared ?? 0,
+  );
   for (const { value, time } of notes) {
     if (value.atomic === undefined) continue;
     const { name, differences } = value.atomic;
@@ -38,7 +41,11 @@ export function checkAtomic(evidence: Evidence): CheckResult {
       story: [value.title, '', ...caseLines(value)],
     });
   }
-  const result = findings.result(ATOMIC, 'cases', 'Each case had an outcome of requests that run in turn');
+  const result = findings.result(
+    ATOMIC,
+    'cases',
+    'Each case had an outcome of requests that run in turn',
+  );
   if (result.verdict !== 'not-exercised') return result;
   const summary =
     evidence.plan.cases === undefined
@@ -60,19 +67,24 @@ export function caseOf(finding: Finding | undefined, source: FactSource): Failed
 }
 
 /** The case of the finding that heads a result. */
-export const failedCaseOf = (checks: readonly CheckResult[], source: FactSource): FailedCase | undefined =>
-  caseOf(violationsIn(checks)[0], source);
+export const failedCaseOf = (
+  checks: readonly CheckResult[],
+  source: FactSource,
+): FailedCase | undefined => caseOf(violationsIn(checks)[0], source);
 
 /** The names of all findings of `atomic`, if there are several. */
 export function atomicAdvice(source: FactSource): string[] {
   const notes = factsOf(source).notes('failed-case');
   const names = notes.flatMap(({ value }) => (value.atomic ? `'${value.atomic.name}'` : []));
   if (names.length < 2) return [];
-  return [`\`atomic\` has ${names.length} findings, each with its case in the report: ${names.join(', ')}`];
+  return [
+    `\`atomic\` has ${names.length} findings, each with its case in the report: ${names.join(', ')}`,
+  ];
 }
 
 function totalsOf({ kinds }: CaseCoverage): { readonly ran: number; readonly known: number } {
-  const sum = (what: 'ran' | 'known'): number => Object.values(kinds).reduce((all, one) => all + one[what], 0);
+  const sum = (what: 'ran' | 'known'): number =>
+    Object.values(kinds).reduce((all, one) => all + one[what], 0);
   return { ran: sum('ran'), known: sum('known') };
 }
 
@@ -95,7 +107,9 @@ export function coverageNotes(source: FactSource): string[] {
     ran < known ? counted(known - ran, `${kind} case`) : [],
   );
   return [
-    ...(left.length === 0 ? [] : [`no time for ${left.join(', ')}. To run them, raise --time-limit`]),
+    ...(left.length === 0
+      ? []
+      : [`no time for ${left.join(', ')}. To run them, raise --time-limit`]),
     ...(unreached.length === 0 ? [] : [`no case reached these steps again: ${listed(unreached)}`]),
     ...(gaps.length === 0 ? [] : [`the cases did not try ${listed(gaps)}`]),
   ];

@@ -78,7 +78,11 @@ export const skipsTime = ({ kind, before, main }: PlanCase): boolean =>
   kind === 'time' || [...before, main].some((move) => move.do === 'skip-time');
 
 const count = z.number().int().positive();
-const step = z.strictObject({ service: z.string(), name: z.string(), nth: z.number().int().min(0) });
+const step = z.strictObject({
+  service: z.string(),
+  name: z.string(),
+  nth: z.number().int().min(0),
+});
 const send = z.strictObject({
   do: z.literal('send'),
   f: z.string(),

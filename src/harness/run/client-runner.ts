@@ -13,7 +13,12 @@ import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcom
 import { endSession, usesLibrary } from '../interfaces/client-driver.ts';
 import { streamsOf } from '../interfaces/machines.ts';
 import type { SessionJournal } from '../interfaces/observer.ts';
-import { hasTimedOut, type OperationContext, type OperationResult, type Workload } from '../interfaces/workload.ts';
+import {
+  hasTimedOut,
+  type OperationContext,
+  type OperationResult,
+  type Workload,
+} from '../interfaces/workload.ts';
 import { CLIENTS, type World, type WorldClient } from '../interfaces/world.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
@@ -276,7 +281,11 @@ export class ClientRunner {
   #invoke(op: PlanOperation, { entities }: Choices = {}): HistoryEntry {
     this.#underWay++;
     const process = this.#processes.pop() ?? this.#run.recorder.newProcess();
-    return this.#record(op, process, { type: 'invoke', ...valueOf(op.value), ...(entities && { entities }) });
+    return this.#record(op, process, {
+      type: 'invoke',
+      ...valueOf(op.value),
+      ...(entities && { entities }),
+    });
   }
 
   #record(

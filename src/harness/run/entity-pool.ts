@@ -30,7 +30,9 @@ export class EntityPool {
     const chosen = new Map<string, Entity>();
     for (const reference of references) {
       const taken = [...chosen.values()];
-      const free = this.#byKind.get(kindOfReference(reference))?.filter((one) => !taken.includes(one));
+      const free = this.#byKind
+        .get(kindOfReference(reference))
+        ?.filter((one) => !taken.includes(one));
       if (free === undefined || free.length === 0) return undefined;
       const own = free.filter((one) => one.client === client);
       chosen.set(reference, prng.pick(own.length > 0 && prng.chance(OWN_PER_MILLE) ? own : free));

@@ -143,7 +143,9 @@ export class Invariants {
     for (const { watch, observation, violation } of yield* this.#lookAtAll(lookAtSentValues)) {
       if (observation === undefined) count++;
       else if (violation === undefined) continue;
-      else count += watch.invariant.kind === 'exactly-once' ? (violation.loss?.lost ?? 1) : observation.count;
+      else
+        count +=
+          watch.invariant.kind === 'exactly-once' ? (violation.loss?.lost ?? 1) : observation.count;
     }
     return count;
   }
@@ -151,7 +153,8 @@ export class Invariants {
   /** Checks the queries that must be empty at each moment. */
   *lookAtOnce(): Task {
     for (const watch of this.#watches)
-      if (!watch.isBroken && watch.invariant.kind === 'always-empty') yield* this.#lookForLasting(watch);
+      if (!watch.isBroken && watch.invariant.kind === 'always-empty')
+        yield* this.#lookForLasting(watch);
   }
 
   /** From now on, a value that a query has returned may expire. */
@@ -165,7 +168,11 @@ export class Invariants {
     return watches.map((watch, index) => {
       const observation = observations[index];
       const result = observation && !watch.isBroken ? watch.check(observation) : undefined;
-      return { watch, observation, violation: result?.verdict === 'violation' ? result : undefined };
+      return {
+        watch,
+        observation,
+        violation: result?.verdict === 'violation' ? result : undefined,
+      };
     });
   }
 

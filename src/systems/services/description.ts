@@ -275,6 +275,12 @@ export function readerOf(protocol: Protocol): ReadChunk {
     isSettled = false;
     parsers[isRequest ? 0 : 1]?.push(bytes);
     const write = writes.splice(0)[0] ?? (parsers[1]?.hasEnded === false ? false : undefined);
-    return { texts: texts.splice(0), wholeTexts: wholeTexts.splice(0), write, holdsLocks, isSettled };
+    return {
+      texts: texts.splice(0),
+      wholeTexts: wholeTexts.splice(0),
+      write,
+      holdsLocks,
+      isSettled,
+    };
   };
 }

@@ -48,7 +48,11 @@ const equalCells = (one: Cells, other: Cells): number =>
   Object.keys(one).filter((column) => one[column] === other[column]).length;
 
 /** Gives the table its present versions. Without a primary key, a new version continues the most similar one that is gone. */
-function update(table: Table, versions: readonly string[], recent: Readonly<Record<string, Cells>>): RowChange[] {
+function update(
+  table: Table,
+  versions: readonly string[],
+  recent: Readonly<Record<string, Cells>>,
+): RowChange[] {
   const { keyColumns, sql, rows } = table;
   const present = new Set(versions);
   const gone = new Map<string, Cells>();

@@ -35,7 +35,8 @@ function isCertainlyRead(sql: string): boolean {
   );
 }
 
-const CONTROL = /^(begin|start|set|show|reset|rollback|savepoint|release|discard|deallocate|(un)?listen)\b[^;]*;?$|^;?$/i;
+const CONTROL =
+  /^(begin|start|set|show|reset|rollback|savepoint|release|discard|deallocate|(un)?listen)\b[^;]*;?$|^;?$/i;
 const COMMIT = /^(commit|end)\b/i;
 const LITERAL = /'(?:[^']|'')*'|(?<![\w"])\$?\d+(?:\.\d+)?/g;
 /** Its length depends on the data. */

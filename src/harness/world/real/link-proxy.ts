@@ -11,11 +11,7 @@
  */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import {
-  type AcknowledgedWrite,
-  type Breaks,
-  PIECE_MS,
-} from '../../interfaces/breaks.ts';
+import { type AcknowledgedWrite, type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
 import type { Fate } from '../../interfaces/service-calls.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';

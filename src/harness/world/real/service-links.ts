@@ -3,7 +3,13 @@
 import type { Socket } from 'node:net';
 import { RandomStreams } from '../../../base/prng.ts';
 import { BreaksByNode } from '../../interfaces/breaks.ts';
-import { type Address, type Orphan, plainReading, type ReadChunk, type Server } from '../../interfaces/group.ts';
+import {
+  type Address,
+  type Orphan,
+  plainReading,
+  type ReadChunk,
+  type Server,
+} from '../../interfaces/group.ts';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
 import { isServerOfService, type Steps } from '../../interfaces/primitives.ts';
 import type { Sandbox } from '../../interfaces/sandbox.ts';
