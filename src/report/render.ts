@@ -13,6 +13,7 @@ import { propertyOf } from '../harness/judge/failure-groups.ts';
 import { searchNameOf } from '../harness/judge/search.ts';
 import { isTimed } from '../harness/plan/plan.ts';
 import { buildPayload } from './build-payload.ts';
+import { caseSection } from './case-table.ts';
 import { debugCommandOf, sourceLines } from './debugging.ts';
 import { describeShrunkRun, type Failure, failureOf, reasonsOf, SHRUNK_REPORT } from './failure.ts';
 import { formatDuration, formatTime } from './format.ts';
@@ -112,7 +113,7 @@ ${folded('Checkers, commands and plan', `seed ${input.result.seed}`, html`<div>$
   const { result } = input;
   const { checks, faults, goals, replay } = result;
   const reached = goals.filter(({ count }) => count > 0).length;
-  return html`${failureHeadline(input, failure, note)}${timelineSection(input, failure)}
+  return html`${failureHeadline(input, failure, note)}${caseSection(input)}${timelineSection(input, failure)}
 ${folded('All findings', findingsNote(result), whySection(input))}
 ${folded('Faults', formatCount(faults.length), faultsSection(result))}
 ${folded('Checkers', formatCount(checks.length), checkersSection(result))}

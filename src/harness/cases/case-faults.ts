@@ -12,15 +12,15 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** The time from `nowMs` to the end of the span. Days and months are those of UTC. */
-export function lengthOfSpan(span: Span, nowMs: number): number {
-  if (span === 'minutes') return 20 * MINUTE_MS;
-  if (span === 'days') return 3 * DAY_MS;
+/** Days and months are those of UTC. */
+export function endOfSpan(span: Span, nowMs: number): number {
+  if (span === 'minutes') return nowMs + 20 * MINUTE_MS;
+  if (span === 'days') return nowMs + 3 * DAY_MS;
   // It is at least so long, so that it also outlasts the spans before it.
   const soonest = new Date(nowMs + (span === 'month' ? 8 * DAY_MS : 2 * HOUR_MS));
   soonest.setUTCHours(24, 0, 1, 0);
   if (span === 'month') soonest.setUTCMonth(soonest.getUTCMonth() + 1, 1);
-  return soonest.getTime() - nowMs;
+  return soonest.getTime();
 }
 
 /** Ends the fault, and returns when that is verified. */
@@ -47,6 +47,12 @@ export class CaseFaults {
     const { plan, workload } = this.#run;
     const isSpared = sparedNodes(workload.system, plan.cluster.nodes).includes(node);
     return !isSpared && plan.cases?.faults.includes(name) === true;
+  }
+
+  /** A test that has excluded wrong clocks gets no days that pass at once. */
+  get maySkipTime(): boolean {
+    const { plan, world } = this.#run;
+    return world.name === 'simulation' && plan.cases?.faults.includes('clock-bump') === true;
   }
 
   /** Records what has been done to a call of this node. */

@@ -264,9 +264,10 @@ export class CaseSearch {
       trial = compared.trial;
       if (compared.finding !== undefined) checks.noteAtomic(trial, compared.finding);
     } else {
-      const begin = skipsTime(planned) ? look : nothing;
+      // Values may expire while time passes, so the invariants have to see them before.
+      const around = skipsTime(planned) ? look : nothing;
       const subject = this.#tools.requests.newSubject();
-      trial = yield* tryCase(this.#tools, planned, subject, { begin, look, end: nothing });
+      trial = yield* tryCase(this.#tools, planned, subject, { begin: around, look, end: around });
       yield* checks.check(trial, mayWait);
     }
     this.#atomicity?.noteWrites(trial);
@@ -279,13 +280,14 @@ export class CaseSearch {
    * may expire in them.
    */
   *finish(): Task {
-    const { run } = this.#tools;
+    const { run, faults } = this.#tools;
     const gaps: string[] = [];
     const hasFinding =
       this.hasFailed || this.#checks.isOver || run.hasFailed || run.progress?.isBroken === true;
     if (run.world.name !== 'simulation')
       gaps.push('days that pass for all nodes and services (use --world simulation)');
     else if (
+      faults.maySkipTime &&
       !hasFinding &&
       violationsWith(run, []).length === 0 &&
       !this.#checks.hasBrokenInvariant

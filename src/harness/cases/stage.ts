@@ -8,7 +8,7 @@ import type { Move, Role, Send, Span } from '../plan/plan-case.ts';
 import type { Run } from '../run/run.ts';
 import { awaitServing } from '../world/shared/ensemble.ts';
 import { type CallWatch, isWork, keyOf, type Rhythm, type SeenCall } from './call-watch.ts';
-import { type CaseFaults, type Heal, lengthOfSpan } from './case-faults.ts';
+import { type CaseFaults, endOfSpan, type Heal } from './case-faults.ts';
 import type { Request, Requests, Sender, Subject } from './requests.ts';
 import type { Timing } from './timing.ts';
 
@@ -221,10 +221,10 @@ export class Stage {
     if (machines.kind !== 'programs') throw new Unplayable('only a simulation can let days pass');
     // The timeout of a call that is under way would expire, although the service responds at once.
     while (calls.isBusy) yield* sleep(run.world, 1);
-    machines.skipTime(lengthOfSpan(span, machines.wallMs()));
+    const now = new Date(machines.skipTime((nowMs) => endOfSpan(span, nowMs))).toISOString();
     requests.logOut();
     this.note(
-      `${describeSpan(span)} for all nodes and services: it is ${new Date(machines.wallMs()).toISOString().slice(0, 16).replace('T', ' ')}`,
+      `${describeSpan(span)} for all nodes and services: it is ${now.slice(0, 16).replace('T', ' ')}`,
     );
     this.expectAnyWork();
   }

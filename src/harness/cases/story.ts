@@ -11,6 +11,8 @@ import type { Trial } from './trial.ts';
 
 const STEP_MAX = 70;
 const ROWS_MAX = 60;
+/** The requests of a burst begin within this time. */
+const BURST_NS = 20e6;
 
 export function describeStep({ name, nth }: Step): string {
   const text = name.length > STEP_MAX ? `${name.slice(0, STEP_MAX)}…` : name;
@@ -29,9 +31,8 @@ const FAULT_TITLES = {
   kill: 'is killed after',
 } as const;
 
-function experimentText(planned: PlanCase): string {
+function experimentText(planned: PlanCase, name: string): string {
   const { main } = planned;
-  const name = nameOfMove(main);
   switch (planned.kind) {
     case 'alone':
     case 'serial':
@@ -54,9 +55,13 @@ function experimentText(planned: PlanCase): string {
   }
 }
 
-function titleOf(planned: PlanCase): string {
+function titleOf({ planned, stage }: Trial): string {
+  const [marked] = stage.marks.keys();
+  const name = nameOfMove(planned.main);
+  const isInBackground = planned.main.do === 'send' && marked && !stage.actorOf(marked);
+  const subject = isInBackground ? `the background work of ${name}` : name;
   const names = [...new Set(planned.before.map(nameOfMove))];
-  return `${names.length === 0 ? '' : `after ${names.join(', ')}: `}${experimentText(planned)}`;
+  return `${names.length === 0 ? '' : `after ${names.join(', ')}: `}${experimentText(planned, subject)}`;
 }
 
 const textOf = ({ text, detail }: MessageText): string => (detail ? `${text}  ${detail}` : text);
@@ -75,8 +80,30 @@ function endingText({ ending, request }: Actor): string {
   return shortened(`ok${result}`, STEP_MAX);
 }
 
-/** The requests that only prepare the case or follow it get one line each. Of a burst, two calls are shown. */
-export function storyOf({ planned, stage, main, other }: Trial): CaseStory {
+/** The calls of a large burst are counted, because they cannot be told apart on one node. */
+function burstRows({ stage, main }: Trial): CaseRow[] {
+  const counts = new Map<string, number>();
+  const from = stage.happenings.findIndex((one) => one.is === 'begin' && one.actor === main);
+  for (const happening of stage.happenings.slice(from)) {
+    let text: string;
+    if (happening.is === 'end' && happening.actor.startNs - (main?.startNs ?? 0) < BURST_NS) {
+      const { request, ending } = happening.actor;
+      text = `${request.operation.f} → ${ending?.type === 'ok' ? 'ok' : endingText(happening.actor)}`;
+    } else if (happening.is === 'call' && happening.seen.meaning.effect !== 'control') {
+      const { meaning, call } = happening.seen;
+      text = `${describeStep({ ...happening.seen.step, name: meaning.name, nth: 1 })}  ⇒ ${call.reply?.text ?? 'no reply'}`;
+    } else continue;
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+  }
+  return Array.from(counts, ([text, count]) => ({ text: `${count} × ${text}` })).slice(0, ROWS_MAX);
+}
+
+/** The requests that only prepare the case or follow it get one line each. */
+export function storyOf(trial: Trial): CaseStory {
+  const { planned, stage, main, other } = trial;
+  const title = titleOf(trial);
+  if (planned.kind === 'burst' && planned.copies > 2)
+    return { title, columns: [], rows: burstRows(trial) };
   const { plan } = stage.tools.run;
   const shown = [main, other].filter((actor) => actor !== undefined);
   const columns = shown.map(({ request }) => `${request.operation.f} on node ${request.node}`);
@@ -101,8 +128,7 @@ export function storyOf({ planned, stage, main, other }: Trial): CaseStory {
       if (happening.is === 'begin')
         return column < 0 ? [] : { column, text: `→ ${callText(actor)}` };
       if (column >= 0) return { column, text: `← ${endingText(actor)}` };
-      const isOfBurst = planned.kind === 'burst' && actor.startNs === main?.startNs;
-      return isOfBurst ? [] : { text: `${callText(actor)} → ${endingText(actor)}` };
+      return { text: `${callText(actor)} → ${endingText(actor)}` };
     }
     const { seen, actor } = happening;
     const isAside = actor === undefined ? index < mainAt : !shown.includes(actor);
@@ -125,5 +151,5 @@ export function storyOf({ planned, stage, main, other }: Trial): CaseStory {
   const omitted = all.length - ROWS_MAX;
   const rows =
     omitted <= 1 ? all : all.toSpliced(ROWS_MAX / 2, omitted, { text: `… ${omitted} more lines` });
-  return { title: titleOf(planned), columns, rows };
+  return { title, columns, rows };
 }

@@ -30,10 +30,11 @@ export interface ProgramMachines extends RandomSimulation, Bootstrapping {
   readonly kind: 'programs';
   /** The number of events so far. It measures the work of the run, whatever the speed of the host. */
   eventCount(): number;
-  /** The true wall clock of the machines, in milliseconds since 1970. */
-  wallMs(): number;
-  /** Moves the clocks of all nodes and services forward together. Each timer that becomes due fires once. */
-  skipTime(ms: number): void;
+  /**
+   * Moves the clocks of all nodes and services forward together, and returns their new time. Each timer that becomes due fires once.
+   * `later` gets the present time. Both are milliseconds since 1970.
+   */
+  skipTime(later: (nowMs: number) => number): number;
   /** True if the run was void, because it has found out that it must be simulated in another way. */
   needsNewRun(): boolean;
   /** For Python nodes. It has to be called before they start. */

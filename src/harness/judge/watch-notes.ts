@@ -5,6 +5,7 @@ import type { CheckResult } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
 import { hasTrialReads, type Workload } from '../interfaces/workload.ts';
 import type { Recording } from '../recording/recording.ts';
+import { failedCaseOf } from './cases.ts';
 import { isAboutMissingWork } from './unsettled.ts';
 
 function lengthText(ms: number): string {
@@ -37,7 +38,12 @@ export function lateWorkAdvice(
       `the data was right at first, and went wrong during the idle time, between ${lengthText(rightMs)} and ${lengthText(seenMs)} after the last operation. Look for background work, such as a sweep`,
     ];
   }
-  const time = watchedFor(workload, recording);
+  const last = failedCaseOf(checks, recording)?.entries.at(-1) ?? -1;
+  const caseNs = recording.history[last]?.time;
+  const time =
+    caseNs === undefined
+      ? watchedFor(workload, recording)
+      : lengthText((recording.durationNs - caseNs) / 1e6);
   if (time === undefined || !checks.some(isAboutMissingWork)) return [];
   return [
     `the missing work was not seen within ${time} after the last operation. If it may take longer, raise ${optionOf(workload)} of the workload`,

@@ -114,8 +114,9 @@ export function shrinkAndExplain(
   const firstRun = { result: first, history: smallest.recording.history };
   const shrunk = shrinkPlan(plan, firstRun, failsToo, mayShrink, lockstep);
   note({ plan: shrunk.plan, isMinimal: shrunk.isMinimal });
-  // A behaviour and a case of a search leave nothing to chance.
-  if (likelihoodMs === 0 || (lockstep ?? plan.search) !== undefined) return known;
+  // A behaviour and a case leave nothing to chance.
+  if (likelihoodMs === 0 || (lockstep ?? plan.search ?? known.plan.cases?.first) !== undefined)
+    return known;
 
   const { result, recording } = smallest;
   const follow = <Value>(

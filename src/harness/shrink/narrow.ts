@@ -6,6 +6,7 @@
 import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { FaultRecord, RunResult } from '../interfaces/result.ts';
+import { failedCaseOf } from '../judge/cases.ts';
 import { sceneOf } from '../judge/scene.ts';
 import type { Plan, PlanClient, PlanFault, PlanPhase } from '../plan/plan.ts';
 import { lasting, lengthOf, operationOf, startingAt } from '../plan/plan-fault.ts';
@@ -39,8 +40,29 @@ const SCALES = [1 / 8, 1 / 4, 1 / 2];
 /** How many faults are tried together in a plan without phases. */
 const GROUP_SIZE = 4;
 
+/** The clients of a plan for one case work so long after it, so that a run passes once the bug is fixed. */
+const AFTER_CASE_MS = 1000;
+
+/** Returns the plan that begins with the case of a violation, and has no other faults. Returns undefined if no case has failed. */
+export function planOfCase({ plan, run }: Smallest): Plan | undefined {
+  const failed = failedCaseOf(run.result.checks, run);
+  if (failed === undefined || plan.cases === undefined) return undefined;
+  const { phases: _, omitted: __, owesFailover: ___, visitsOldLeaders: ____, ...rest } = plan;
+  return {
+    ...rest,
+    knobs: { ...plan.knobs, timeLimitMs: AFTER_CASE_MS },
+    faults: [],
+    cases: { ...plan.cases, first: failed.cases },
+  };
+}
+
 export function* narrow(smallest: Smallest): Candidates {
   const { plan } = smallest;
+  const ofCase = planOfCase(smallest);
+  if (ofCase !== undefined) {
+    yield [ofCase];
+    return;
+  }
   const [likeliest = [], ...others] = suspectedGroups(smallest);
   const tryEach = (lists: readonly Faults[]): Plan[] => {
     const distinct = new Map(lists.map((list) => [list.map(({ id }) => id).join(), list]));
@@ -172,7 +194,7 @@ export function withFaults(plan: Plan, chosen: Faults, scale = 1): Plan {
   const waitsMs = faults.map(({ end }) => ('withinMs' in end ? end.withinMs : 0));
   const lengthMs = timeLimitMs + RESERVE_MS + Math.max(0, ...waitsMs);
   const clients = plan.clients.map((client) => withOperationsUntil(client, lengthMs));
-  const { omitted: _, owesFailover, ...rest } = plan;
+  const { omitted: _, cases: __, owesFailover, ...rest } = plan;
   const hasFailover = owesFailover === true && faults.some(({ end }) => end.on === 'failover');
   const knobs = { ...plan.knobs, timeLimitMs };
   return {

@@ -19,12 +19,14 @@ import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
 import { hasGeneratedOperations } from '../plan/operations.ts';
 import type { Plan, PlanClient, PlanFault, PlanOperation } from '../plan/plan.ts';
+import { isOfCase } from '../plan/plan-case.ts';
 import { ACKNOWLEDGED, type FaultEnd, type FaultStart } from '../plan/plan-fault.ts';
 import {
   afterSameWrite,
   type Candidates,
   type FailedRun,
   narrow,
+  planOfCase,
   type Smallest,
 } from './narrow.ts';
 
@@ -134,6 +136,8 @@ export function* candidates(smallest: Smallest, lockstep?: Lockstep): Candidates
   const { search, phases = [] } = smallest.plan;
   if (search !== undefined) return yield* simplifyChoices(smallest, search.name);
   if (lockstep !== undefined) return yield* leaveOutSteps(smallest, lockstep);
+  // A case is as small as it can be.
+  if (planOfCase(smallest) !== undefined) return yield* narrow(smallest);
   yield* leaveOutIdleTime(smallest);
   // A default run has many faults, and most bugs show in a short run with one of them.
   if (phases.length > 0) yield* narrow(smallest);
@@ -208,7 +212,9 @@ function workloadClockOf(history: FailedRun['history']): (time: number) => numbe
 /** Lists the operations that began before `endMs`, each with the time at which it did. Only the history has the generated ones. */
 function clientsAsTheyRan(plan: Plan, history: FailedRun['history'], endMs: number): PlanClient[] {
   const sinceStartMs = workloadClockOf(history);
-  const begun = history.filter(({ type, time }) => type === 'invoke' && sinceStartMs(time) < endMs);
+  const begun = history.filter(
+    ({ type, time, op }) => type === 'invoke' && !isOfCase(op) && sinceStartMs(time) < endMs,
+  );
   const begunMs = new Map(begun.map(({ op, time }) => [op, sinceStartMs(time)]));
   return plan.clients.map(({ generated, ...client }) => {
     const own = begun.filter((entry) => entry.client === client.id);
@@ -242,7 +248,7 @@ function upToViolation(plan: Plan, { result, history }: FailedRun, marginMs: num
   const faults = plan.faults.filter(({ id }) => {
     return sinceStartMs(requested.get(id) ?? Infinity) < endMs;
   });
-  const { phases, omitted: _, ...unphased } = plan;
+  const { phases, omitted: _, cases: __, ...unphased } = plan;
   const hasWaits = plan.faults.some(waitsForSystem) || phases !== undefined;
   const healNs = history.find(({ f, value }) => f === 'phase' && value === 'heal')?.time;
   const lengthMs = hasWaits && healNs !== undefined ? sinceStartMs(healNs) : plan.knobs.timeLimitMs;

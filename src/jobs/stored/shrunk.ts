@@ -19,8 +19,11 @@ export interface ShrunkRun extends ShrinkResult {
 }
 
 /** With the result of a run, only the part of the plan counts that was performed. */
-export function sizeOf({ clients, faults, behaviour, search }: Plan, result?: RunResult): string {
-  if (search?.path !== undefined) return '1 case';
+export function sizeOf(
+  { clients, faults, behaviour, search, cases }: Plan,
+  result?: RunResult,
+): string {
+  if ((search?.path ?? cases?.first) !== undefined) return '1 case';
   if (search !== undefined) return search.cases ? counted(search.cases, 'case') : 'all cases';
   if (behaviour !== undefined) return counted(behaviour.steps.length, 'step');
   const planned = clients.reduce((sum, client) => sum + operationCountOf(client), 0);

@@ -115,6 +115,7 @@ class RealShrinker {
   async removeOperations(narrowed: Outcome): Promise<Outcome> {
     const { best } = narrowed;
     const isAffordable = this.#endMs - Date.now() > MANY_TURNS * this.#repeatsMs();
+    if (best?.run.plan.cases?.first !== undefined) return narrowed;
     if (best !== undefined && (rateOf(best.share) < 1 || !isAffordable)) return narrowed;
     const smallest = this.#startAt(best?.run ?? this.#failed);
     const failuresMin = best === undefined ? 1 : 2;

@@ -104,7 +104,7 @@ async function regressionOfSimulated(
   { run, first = run.result }: ShrunkRun,
   context: RunContext,
 ): Promise<Regression> {
-  if (!isTimed(whole)) return run;
+  if (!isTimed(whole) || run.plan.cases?.first !== undefined) return run;
   const faults = whole.faults.filter(({ id }) => run.plan.faults.some((one) => one.id === id));
   const found = await firstFailing([withFaults(whole, faults)], run.result, context);
   return found ?? { plan: whole, result: first };

@@ -4,6 +4,7 @@ import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import { factsOf } from '../../harness/facts/facts.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
+import { failedCaseOf } from '../../harness/judge/cases.ts';
 import { groupByProperty, isFailure, propertyOf } from '../../harness/judge/failure-groups.ts';
 import { INTERRUPTED } from '../../harness/judge/judge.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
@@ -54,7 +55,10 @@ export class Triage {
       const run = many.kept.find(
         ({ result }) => result.world === 'simulation' && isSameRun(result, results[0]),
       );
-      const isShrunk = run === undefined || factsOf(run.recording).program !== undefined;
+      const isShrunk =
+        run === undefined ||
+        (factsOf(run.recording).program ?? failedCaseOf(run.result.checks, run.recording)) !==
+          undefined;
       const shrunk = isShrunk ? undefined : await shrinkFailure(run, shrinkMs, this.#given);
       return { property, results: results as [RunResult], shrunk };
     };

@@ -120,8 +120,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
       onTurn: (listener) => this.#onTurn(listener),
       needsNewRun: () => adjustments?.needsNewRun === true,
       eventCount: () => this.#site.queue.scheduledCount,
-      wallMs: () => this.#site.epochMs + Math.floor(this.#site.queue.nowUs / 1000),
-      skipTime: (ms) => this.#site.skipTime(ms),
+      skipTime: (later) => this.#site.skipTime(later),
       bootstrap: () => this.#test.bootstrap(),
       stopInPdb: (moment, stopped) => stopInPdb(this.#site, this.#hosts, moment, stopped),
     };

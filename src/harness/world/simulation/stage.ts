@@ -58,9 +58,12 @@ export class Stage {
   }
 
   /** All programs find that so much time has passed at once, so each of their timers fires only once. The harness's own clock stays. */
-  skipTime(ms: number): void {
+  skipTime(later: (nowMs: number) => number): number {
+    const nowMs = this.epochMs + Math.floor(this.queue.nowUs / 1000);
+    const ms = later(nowMs) - nowMs;
     this.epochMs += ms;
     for (const listener of this.onSkippedTime) listener(ms);
+    return nowMs + ms;
   }
 
   /**
