@@ -49,14 +49,11 @@ export const isComparable = ({ kind, main }: PlanCase): boolean =>
   main.do === 'send' && (kind === 'pair' || kind === 'fault');
 
 /** The ids of its requests get names that do not depend on their order. */
-function changesIn({ trial: { stage, planned }, rows }: Outcome): Change[] {
+function changesIn({ trial: { stage, main }, rows }: Outcome): Change[] {
   const names = new Map<string, string>();
   for (const [index, { request }] of stage.actors.entries())
     names.set(`${request.id}`, `<value of ${request.operation.f} no. ${index + 1}>`);
-  const main = stage.actors.findLast(
-    ({ request }) => request.operation.f === nameOfMove(planned.main),
-  );
-  if (main !== undefined && stage.roles.size === 0) names.set(`${main.request.id}`, '<main value>');
+  if (main !== undefined) names.set(`${main.request.id}`, '<main value>');
   for (const [{ id }, role] of [...stage.roles].toReversed()) names.set(`${id}`, `<${role} value>`);
   return changesOf(rows, names);
 }

@@ -29,6 +29,8 @@ const SHARED_WAIT_CASES = 50;
 export class CaseChecks {
   /** A case has shown a violation, or the cases cannot go on. */
   hasFailed = false;
+  /** False as long as a missing value may be a mistake in the test. */
+  mayWait = true;
   readonly #tools: Tools;
   readonly #invariants: Invariants;
   readonly #limitMs: number;
@@ -70,8 +72,8 @@ export class CaseChecks {
     else yield* this.#invariants.lookAtOnce();
   }
 
-  /** `mayWait` is false as long as a missing value may be a mistake in the test. */
-  *check(trial: Trial, mayWait = true): Task {
+  *check(trial: Trial): Task {
+    const { mayWait } = this;
     const { run } = this.#tools;
     this.#unsettled.push(trial);
     if (!this.isOver && trial.victim !== undefined) yield* this.#awaitRestarts();

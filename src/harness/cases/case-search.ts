@@ -29,6 +29,7 @@ import { type Trial, tryCase } from './trial.ts';
 /** The shares of the limit at which each part of the search has to give way to the next. */
 const SHARES = { own: 0.3, sequences: 0.45, pairs: 0.6, all: 1, time: 0.3 } as const;
 const RETRY_MS = 100;
+const TURNS_PER_SUBJECT = 5;
 
 export class CaseSearch {
   readonly #plan: PlanCases;
@@ -103,20 +104,11 @@ export class CaseSearch {
   }
 
   *#search(): Task {
-    const { run, requests, faults } = this.#tools;
+    const { run, faults } = this.#tools;
     const catalogue = this.#catalogue;
     const ofScenes = (list: (scene: Scene) => PlanCase[], from = 0): PlanCase[] =>
       catalogue.scenes.slice(from).flatMap(list);
-    const kinds = requests.kinds.toSorted(
-      (one, other) => Number(isReading(run.workload, one)) - Number(isReading(run.workload, other)),
-    );
-    for (const f of kinds) if (!this.#checks.isOver) yield* this.#try(firstContact(f), false);
-    if (!this.#checks.isOver) yield* this.#requireWorkingTest();
-    yield* this.#checks.flush();
-    yield* this.#learn(
-      kinds.map((f) => alone([], sendOf(f))),
-      SHARES.all,
-    );
+    yield* this.#meetRequests();
     this.#addTimers();
 
     const ownCases = (scene: Scene): PlanCase[] => [
@@ -159,6 +151,34 @@ export class CaseSearch {
     yield* this.#tryAll(this.#backlog.splice(0), SHARES.all);
   }
 
+  /** Learns each request in the first state in which it works. */
+  *#meetRequests(): Task {
+    const { run, requests } = this.#tools;
+    const catalogue = this.#catalogue;
+    const isRead = (f: string): number => Number(isReading(run.workload, f));
+    const kinds = requests.kinds.toSorted((one, other) => isRead(one) - isRead(other));
+    const failing = (): string[] => kinds.filter((f) => !run.succeededKinds.has(f));
+    const learnAlone = (some: readonly string[]): Task =>
+      this.#learn(
+        some.map((f) => alone([], sendOf(f))),
+        SHARES.all,
+      );
+    this.#checks.mayWait = false;
+    for (const f of kinds) if (!this.#checks.isOver) yield* this.#try(firstContact(f));
+    yield* learnAlone(kinds);
+    for (let next = 0; next < catalogue.scenes.length && failing().length > 0; next++)
+      yield* this.#learn(
+        catalogue.sequences(catalogue.scenes[next] as Scene, failing()),
+        SHARES.own,
+      );
+    const late = failing();
+    if (!this.#checks.isOver) yield* this.#requireWorkingTest();
+    this.#checks.mayWait = true;
+    yield* this.#checks.flush();
+    // A node may have been warming up.
+    yield* learnAlone(late);
+  }
+
   #runsAllTheTime(node: number): boolean {
     const { workload, plan } = this.#tools.run;
     return processOf(workload.system, plan.cluster.nodes, node)?.schedule === undefined;
@@ -191,8 +211,9 @@ export class CaseSearch {
         isWaiting = false;
       })(),
     );
-    for (let turn = 0; isWaiting; turn++) {
-      const stage = new Stage(this.#tools, requests.newSubject());
+    let stage = new Stage(this.#tools, requests.newSubject());
+    for (let turn = 1; isWaiting; turn++) {
+      if (turn % TURNS_PER_SUBJECT === 0) stage = new Stage(this.#tools, requests.newSubject());
       for (const f of prngStream(run.plan.seed, `first-calls/${turn}`).shuffle(requests.kinds)) {
         try {
           if (isWaiting)
@@ -254,7 +275,7 @@ export class CaseSearch {
     this.#addScene(second && hasSucceeded(second) ? sceneOf(planned.before, first, second) : scene);
   }
 
-  *#try(planned: PlanCase, mayWait = true): Task<Trial> {
+  *#try(planned: PlanCase): Task<Trial> {
     const checks = this.#checks;
     const look = (): Task => checks.look();
     if (planned.kind === 'fault' || planned.main.do === 'restart') yield* checks.flush();
@@ -268,7 +289,7 @@ export class CaseSearch {
       const around = skipsTime(planned) ? look : nothing;
       const subject = this.#tools.requests.newSubject();
       trial = yield* tryCase(this.#tools, planned, subject, { begin: around, look, end: around });
-      yield* checks.check(trial, mayWait);
+      yield* checks.check(trial);
     }
     this.#atomicity?.noteWrites(trial);
     this.#coverage.addTrial(trial);
@@ -318,6 +339,10 @@ export class CaseSearch {
     this.#startMs = effortMsOf(run.world);
     const known = catalogue.scenes.length;
     yield* this.#learn(catalogue.passages(), SHARES.time / 2);
+    yield* this.#learn(
+      catalogue.scenes.flatMap((scene) => catalogue.passagesAfter(scene)),
+      SHARES.time / 2,
+    );
     const ofTimers = catalogue.scenes.slice(known);
     yield* this.#tryAll(
       [

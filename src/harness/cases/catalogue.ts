@@ -84,10 +84,10 @@ export class Catalogue {
   }
 
   /** Each related request after this one. It may take other steps there. */
-  sequences(scene: Scene): PlanCase[] {
+  sequences(scene: Scene, among = this.#tools.requests.kinds): PlanCase[] {
     const { main, before } = scene;
     if (main.do !== 'send' || !writes(scene) || before.length >= DEPTH_MAX) return [];
-    const kinds = this.#tools.requests.kinds.filter((f) => {
+    const kinds = among.filter((f) => {
       const own = this.#requests.filter((other) => nameOfMove(other.main) === f);
       return own.length === 0 || own.some((other) => areRelated(scene, other));
     });
@@ -202,24 +202,28 @@ export class Catalogue {
     return this.#fresh(cases, stepKeyOf);
   }
 
-  /** Time passes after all requests have run, and then after each of them. The requests then come again, on the same entities. */
+  /** Time passes after all requests have run. They then come again, twice. */
   passages(): PlanCase[] {
-    const writing = this.#requests.filter(writes);
-    const firsts = writing.filter(({ before }) => before.length === 0).map(({ main }) => main);
-    const cases = spans.map((span) =>
-      alone(firsts, { do: 'skip-time', span }, [...firsts, ...firsts]),
+    const firsts = this.#requests
+      .filter((one) => writes(one) && one.before.length === 0)
+      .map(({ main }) => main);
+    return spans.map((span) => alone(firsts, { do: 'skip-time', span }, [...firsts, ...firsts]));
+  }
+
+  /**
+   * Time passes after the scene, and the related requests come on its entities. Each skip makes the services work, so a shorter span than
+   * the longest is tried only if a timer has acted after it.
+   */
+  passagesAfter(scene: Scene): PlanCase[] {
+    if (scene.main.do !== 'send' || !writes(scene)) return [];
+    const related = this.#requests.filter((other) => other !== scene && areRelated(scene, other));
+    const names = new Set([...related, scene].map(({ main }) => nameOfMove(main)));
+    const withTimers = this.scenes.flatMap(({ main }) =>
+      main.do === 'skip-time' ? main.span : [],
     );
-    for (const span of spans) {
-      for (const scene of writing) {
-        const related = this.#requests.filter(
-          (other) => other.main !== scene.main && areRelated(scene, other),
-        );
-        const names = new Set(related.map(({ main }) => nameOfMove(main)));
-        const after = [...Array.from(names, sendOf), scene.main];
-        cases.push(alone([...scene.before, scene.main], { do: 'skip-time', span }, after));
-      }
-    }
-    return this.#fresh(cases);
+    return Array.from(new Set([...withTimers, 'month' as const]), (span) =>
+      alone([...scene.before, scene.main], { do: 'skip-time', span }, Array.from(names, sendOf)),
+    );
   }
 
   /** The node of a waiting step might as well be paused. */

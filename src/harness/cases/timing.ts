@@ -39,7 +39,7 @@ const REAL: Timing = {
 };
 
 /** About so many events of a simulation take a millisecond of processor time. */
-const EVENTS_PER_MS = 10;
+const EVENTS_PER_MS = 7;
 
 export const timingOf = ({ name }: World): Timing => (name === 'simulation' ? SIMULATED : REAL);
 
