@@ -45,8 +45,9 @@ type Check = (trial: Trial) => Task;
 
 const NOTHING: Reference = { title: 'if it does not happen', planned: undefined, samples: [] };
 
-export const isComparable = ({ kind, main }: PlanCase): boolean =>
-  main.do === 'send' && (kind === 'pair' || kind === 'fault');
+export const isComparable = (planned: PlanCase): boolean =>
+  planned.main.do === 'send' &&
+  (planned.kind === 'fault' || (planned.kind === 'pair' && planned.other.variant !== 'follower'));
 
 /** The ids of its requests get names that do not depend on their order. */
 function changesIn({ trial: { stage, main }, rows }: Outcome): Change[] {

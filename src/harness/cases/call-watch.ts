@@ -231,7 +231,7 @@ export class CallWatch implements CallObserver {
     const { patientMs, gapMs } = this.#timing;
     // Frequent polls make a long wait expensive.
     const periods = Array.from(this.#idle.values(), ({ periodMs }) => periodMs || Infinity);
-    const affordableMs = Math.max(gapMs, 10 * Math.min(...periods));
+    const affordableMs = Math.max(gapMs, 30 * Math.min(...periods));
     return { gapMs: Math.min(patientMs, affordableMs), polls: new Set(this.#idle.keys()) };
   }
 

@@ -190,7 +190,7 @@ export class CaseSearch {
       stepOf({ ...seen, step: { ...seen.step, nth: 0 } }),
     );
     if (steps.length === 0) return;
-    this.#addScene({ before: [], main: { do: 'idle' }, steps, entities: [] });
+    this.#addScene({ before: [], main: { do: 'idle' }, steps, references: [] });
   }
 
   #addScene(scene: Scene): void {

@@ -1,5 +1,12 @@
 /** Lists the cases of the scenes that a run has learned. */
-import { type Move, type PlanCase, type Send, type StepFault, spans } from '../plan/plan-case.ts';
+import {
+  type Move,
+  type PlanCase,
+  type Send,
+  type StepFault,
+  spans,
+  variants,
+} from '../plan/plan-case.ts';
 import {
   areRelated,
   conflicts,
@@ -91,9 +98,13 @@ export class Catalogue {
       const own = this.#requests.filter((other) => nameOfMove(other.main) === f);
       return own.length === 0 || own.some((other) => areRelated(scene, other));
     });
+    // A request that runs alone has one entity already.
+    const earlier = scene.creates === undefined ? [...before, main] : [...before, main, main];
     return this.#fresh(
       kinds.map((f) =>
-        alone([...before, main], sendOf(f), f === main.f ? Array(REPEATS - 2).fill(main) : []),
+        f === main.f
+          ? alone([...before, main], main, Array(REPEATS - 2).fill(main))
+          : alone(earlier, sendOf(f)),
       ),
     );
   }
@@ -140,12 +151,15 @@ export class Catalogue {
     // Other checks may rely on values that are unique.
     const mayRepeat =
       requests.source.isIdempotent(send.f) || run.workload.checkers.every(({ atomic }) => atomic);
-    const variants = {
+    const hasTwins = other.references.some((reference) => reference.endsWith(':2'));
+    const applies = {
       copy: isSame && mayRepeat,
-      swapped: other.entities.some((reference) => reference.endsWith(':2')),
+      swapped: hasTwins,
+      sibling: isSame && !hasTwins && other.references.length > 0,
+      follower: other.references.includes(scene.creates ?? ''),
       stranger: requests.source.hasLogin && run.plan.clients.length > 1,
     };
-    const names = (['copy', 'swapped', 'stranger'] as const).filter((name) => variants[name]);
+    const names = variants.filter((name) => applies[name]);
     return [send, ...names.map((variant) => ({ ...send, variant }))];
   }
 
@@ -164,9 +178,9 @@ export class Catalogue {
           !isWithItself && main.do === 'send' && isPrefix(scene.before, other.before);
         const moves = { ...this.#movesOf(scene), ...(isDeeper && { before: other.before }) };
         return this.#variantsOf(scene, other).flatMap((send) =>
-          this.#holds(scene, other).map(
-            ({ step }): PlanCase => ({ kind: 'pair', step, other: send, ...moves }),
-          ),
+          this.#holds(scene, other)
+            .filter((one) => one.isInBackground || send.variant !== 'follower')
+            .map(({ step }): PlanCase => ({ kind: 'pair', step, other: send, ...moves })),
         );
       }),
     );

@@ -4,7 +4,7 @@ import type { Fate } from '../interfaces/service-calls.ts';
 import type { PlanCase, Role, Send, Step } from '../plan/plan-case.ts';
 import { isWork, keyOf, type SeenCall } from './call-watch.ts';
 import type { Request, Sender } from './requests.ts';
-import type { Actor, Stage } from './stage.ts';
+import { type Actor, type Stage, Unplayable } from './stage.ts';
 
 type Case<Kind extends PlanCase['kind']> = Extract<PlanCase, { readonly kind: Kind }>;
 
@@ -26,6 +26,8 @@ export interface Performance {
 
 /** A longer wait of a request could make the application's own timeouts expire. */
 const HOLD_MS = 1000;
+/** No client waits for background work, so it may wait until another worker has polled. */
+const BACKGROUND_HOLD_MS = 2500;
 /** A burst lets its calls go after so many rounds, because a request may poll. */
 const ROUNDS_MAX = 40;
 
@@ -39,7 +41,12 @@ class Job<T> {
   }
 
   *#run(task: Task<T>): Task {
-    this.#result = yield* task;
+    try {
+      this.#result = yield* task;
+    } catch (error) {
+      // The case goes on without this request, so that it can release its held call.
+      if (!(error instanceof Unplayable)) throw error;
+    }
     this.done.fire();
   }
 
@@ -112,6 +119,10 @@ function* readyBoth(
     return { other: stage.send(request), main: yield* stage.ready(main) };
   }
   const first = yield* stage.prepare(main, requests.senderAt(0));
+  function* follow(): Task<Actor> {
+    return yield* stage.send(yield* stage.prepare(other, sender));
+  }
+  if (other.variant === 'follower') return { main: stage.send(first), other: follow() };
   const second =
     other.variant === 'copy'
       ? requests.copyOf(first, sender.node)
@@ -136,8 +147,12 @@ function* pair(stage: Stage, planned: Case<'pair'>, hooks: Hooks): Task<Performa
   yield* hooks.begin();
   const { job, seen } = yield* reach(stage, tasks.main, planned, (one) => hold(stage, one));
   if (seen === undefined) return { main: yield* job.result(), isReached: false };
+  // The id of a new entity comes with the response.
+  if (planned.other.variant === 'follower')
+    yield* race(job.done.wait(), sleep(stage.tools.run.world, HOLD_MS));
   const other = new Job(stage, tasks.other);
-  yield* runUntilBlocked(stage, planned.other.f, other, HOLD_MS / 2);
+  const limitMs = job.done.hasFired ? BACKGROUND_HOLD_MS : HOLD_MS / 2;
+  yield* runUntilBlocked(stage, planned.other.f, other, limitMs);
   yield* hooks.look();
   release(stage, seen);
   return { main: yield* job.result(), other: yield* other.result(), isReached: true };

@@ -20,8 +20,10 @@ export interface Scene {
   readonly before: readonly Move[];
   readonly main: Move;
   readonly steps: readonly SceneStep[];
-  /** The references to the entities that it uses, and the kind that it creates. */
-  readonly entities: readonly string[];
+  /** The entities that it uses. */
+  readonly references: readonly string[];
+  /** The kind of entity that it creates. */
+  readonly creates?: string | undefined;
 }
 
 export const idOfStep = (step: Step): string => `${keyOf(step)} #${step.nth}`;
@@ -54,8 +56,13 @@ export function sceneOf(before: readonly Move[], first: Played, second: Played |
       return step.nth <= REPEATS_MAX && (!isInBackground || again?.has(idOfStep(step)) !== false);
     });
   const created = actor?.ending?.created as { readonly kind: string } | undefined;
-  const entities = [...(actor?.request.references ?? []), ...(created ? [created.kind] : [])];
-  return { before, main: move, steps, entities };
+  return {
+    before,
+    main: move,
+    steps,
+    references: actor?.request.references ?? [],
+    creates: created?.kind,
+  };
 }
 
 /** Two runs with one signature have taken the same path through the application. */
@@ -80,8 +87,11 @@ export function conflicts(one: SceneStep, other: SceneStep): boolean {
 export const sharesData = (one: Scene, other: Scene): boolean =>
   one.steps.some((step) => other.steps.some((theirs) => conflicts(step, theirs)));
 
+const entitiesOf = ({ references, creates }: Scene): readonly string[] =>
+  creates === undefined ? references : [...references, creates];
+
 /** A view or a trigger can hide the table on which two requests meet. */
 export const areRelated = (one: Scene, other: Scene): boolean =>
   sharesData(one, other) ||
   ((writes(one) || writes(other)) &&
-    one.entities.some((entity) => other.entities.includes(entity)));
+    entitiesOf(one).some((entity) => entitiesOf(other).includes(entity)));

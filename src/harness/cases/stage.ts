@@ -137,35 +137,37 @@ export class Stage {
   *prepare({ f, variant }: Send, sender: Sender, subject = this.subject): Task<Request> {
     const request = this.tools.requests.draw(f, subject, sender);
     if (request === undefined) throw new Unplayable(`draw() gave no ${f}`);
-    yield* this.#provide(request, variant === 'swapped', 0);
+    yield* this.#provide(request, variant, 0);
     return request;
   }
 
-  *#provide(request: Request, isSwapped: boolean, depth: number): Task {
+  *#provide(request: Request, variant: Send['variant'], depth: number): Task {
     const { requests } = this.tools;
     const { entities } = this.subject;
-    for (const reference of request.references.toSorted()) {
+    const { references } = request;
+    const targetOf = (reference: string): string => {
+      const twin = reference.endsWith(':2') ? reference.slice(0, -2) : `${reference}:2`;
+      if (variant === 'sibling') return reference === references.at(-1) ? twin : reference;
+      return variant === 'swapped' && references.includes(twin) ? twin : reference;
+    };
+    for (const reference of references.map(targetOf)) {
       if (entities.has(reference)) continue;
       const creator = requests.creatorOf(reference, requests.senderAt(0), this.subject);
       if (creator === undefined || depth > PARENTS_MAX)
         throw new Unplayable(`no request can create {${reference}} for ${request.operation.f}`);
-      yield* this.#provide(creator, false, depth + 1);
+      yield* this.#provide(creator, undefined, depth + 1);
       const { ending } = yield* this.send(creator, reference);
       yield* this.settle();
       if (!entities.has(reference))
         throw new Unplayable(`${creator.operation.f} failed with ${ending?.error}`);
     }
-    const idOf = (reference: string): EntityId => {
-      const twin = reference.endsWith(':2') ? reference.slice(0, -2) : `${reference}:2`;
-      const isExchanged = isSwapped && request.references.includes(twin);
-      return required(entities.get(isExchanged ? twin : reference), 'an entity');
-    };
-    if (request.references.length === 0) return;
-    const ids = Object.fromEntries(request.references.map((one) => [one, idOf(one)]));
+    if (references.length === 0) return;
+    const idOf = (one: string): EntityId => required(entities.get(targetOf(one)), 'an entity');
+    const ids = Object.fromEntries(references.map((one) => [one, idOf(one)]));
     request.choices = { ...request.choices, entities: ids };
   }
 
-  /** The first entity of a kind that a case creates is the one that its later requests use. */
+  /** The first two entities of a kind that a case creates are those that its later requests use. */
   *send(request: Request, reference?: string): Task<Actor> {
     const { run, requests, rhythms } = this.tools;
     const actor: Actor = {
@@ -181,9 +183,10 @@ export class Stage {
     Object.assign(actor, { ending, endNs: run.world.nowNs() });
     this.happenings.push({ is: 'end', actor });
     const { created } = ending;
-    const name = reference ?? created?.kind ?? '';
-    if (created !== undefined && !this.subject.entities.has(name))
-      this.subject.entities.set(name, created.id);
+    if (created === undefined) return actor;
+    const { entities } = this.subject;
+    const name = reference ?? [created.kind, `${created.kind}:2`].find((one) => !entities.has(one));
+    if (name !== undefined) entities.set(name, created.id);
     return actor;
   }
 
@@ -277,7 +280,7 @@ export class Stage {
   /** Remembers how long the request and its background work take. */
   learnRhythm({ actor, work }: Played): void {
     if (actor?.endNs === undefined) return;
-    const { rhythms } = this.tools;
+    const { rhythms, calls } = this.tools;
     const { f } = actor.request.operation;
     const known = rhythms.get(f);
     const polls = new Set(known?.polls);
@@ -285,7 +288,9 @@ export class Stage {
     let lastNs = actor.endNs;
     for (const { step, isPoll, sentNs, answeredNs = sentNs } of work) {
       if (isPoll) polls.add(keyOf(step));
-      else gapMs = Math.max(gapMs, (1.2 * (sentNs - lastNs)) / 1e6);
+      // Work may become due only after several polls.
+      const waitedMs = (sentNs - lastNs) / 1e6;
+      if (!isPoll || waitedMs > calls.periodMsOf(step)) gapMs = Math.max(gapMs, 1.2 * waitedMs);
       lastNs = Math.max(lastNs, answeredNs);
     }
     const lengthMs = Math.min(known?.lengthMs ?? Infinity, (actor.endNs - actor.startNs) / 1e6);

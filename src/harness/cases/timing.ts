@@ -22,7 +22,7 @@ const SIMULATED: Timing = {
   startUpMs: 1000,
   idleMs: 65_000,
   gapMs: 3,
-  patientMs: 3000,
+  patientMs: 10_000,
   blockedMs: 20,
   endlessMs: 200_000,
   recoveryMs: 6 * 60_000,

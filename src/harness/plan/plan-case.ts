@@ -13,14 +13,21 @@ export interface Step {
 export const spans = ['minutes', 'midnight', 'days', 'month'] as const;
 export type Span = (typeof spans)[number];
 
+/**
+ * How the second request of a pair relates to the first. By default it has the same entities and the same login, but its own value.
+ *
+ * - `copy`: it repeats the first request exactly.
+ * - `swapped`: its two entities of one kind are exchanged.
+ * - `sibling`: its last entity is another one of that kind, with the same parents.
+ * - `follower`: it uses the entity that the first request creates.
+ * - `stranger`: it has another login.
+ */
+export const variants = ['copy', 'swapped', 'sibling', 'follower', 'stranger'] as const;
+
 export interface Send {
   readonly do: 'send';
   readonly f: string;
-  /**
-   * For the second request of a pair. A `copy` repeats the first request exactly, `swapped` exchanges its two entities of one kind, and a
-   * `stranger` has another login.
-   */
-  readonly variant?: 'copy' | 'swapped' | 'stranger';
+  readonly variant?: (typeof variants)[number];
 }
 
 export type Move =
@@ -86,7 +93,7 @@ const step = z.strictObject({
 const send = z.strictObject({
   do: z.literal('send'),
   f: z.string(),
-  variant: z.enum(['copy', 'swapped', 'stranger']).optional(),
+  variant: z.enum(variants).optional(),
 });
 const move = z.discriminatedUnion('do', [
   send,

@@ -355,7 +355,8 @@ export class LinkProxy {
       if (link.isSevered || link.isSilent) return;
       if ([...this.#breaks].some((one) => one.silences(link))) return;
       pipe.stalled = stalled;
-      if (!this.#cut.has(direction)) this.#release(link, pipe);
+      const isHeld = direction === 'forward' && link.isHeld === true;
+      if (!this.#cut.has(direction) && !isHeld) this.#release(link, pipe);
     };
     source.on('end', () => later(() => stall({ kind: 'end' })));
     source.on('error', () => later(() => stall({ kind: 'reset' })));

@@ -219,7 +219,7 @@ export class Network {
     const isReply = sender !== dialler;
     const reading = acceptor.protocol?.read(bytes, !isReply);
     const fate = reading && acceptor.protocol?.follow?.(reading, !isReply);
-    if (fate === 'hold') dialler.late ??= [];
+    if (fate === 'hold') dialler.hold();
     if (fate === 'reset' || fate === 'silence') dialler.silence();
     if (fate === 'reset') acceptor.silence();
     if (fate !== undefined || this.#breaking.size === 0) return;
@@ -520,6 +520,7 @@ export class Socket {
   #isSilent = false;
   /** Present while a fault keeps the data of this end back. */
   late: Segment[] | undefined;
+  #isWaiting = false;
 
   constructor(network: Network, machine: Machine, remote: Machine, owner: SocketOwner | undefined) {
     this.#network = network;
@@ -694,7 +695,14 @@ export class Socket {
     this.#deliver({ kind: 'reset' });
   }
 
+  /** All that this end sends waits until `deliverLate`, even the end of the connection. */
+  hold(): void {
+    this.late ??= [];
+    this.#isWaiting = true;
+  }
+
   deliverLate(): void {
+    this.#isWaiting = false;
     const { late = [] } = this;
     this.late = undefined;
     for (const segment of late) {
@@ -814,7 +822,7 @@ export class Socket {
       return;
     if (this.#isSilent) return;
     if (this.late !== undefined) {
-      if (isData) return void this.late.push(segment);
+      if (isData || this.#isWaiting) return void this.late.push(segment);
       this.deliverLate();
     }
     this.#watched('arrived', segment);
