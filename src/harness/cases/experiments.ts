@@ -90,7 +90,7 @@ function* reach(
 function hold(stage: Stage, seen: SeenCall): Fate {
   const actor = stage.actorOf(seen);
   if (actor !== undefined) actor.isHeld = true;
-  stage.marks.set(seen, 'waits here');
+  stage.marks.set(seen, 'waits');
   return 'hold';
 }
 

@@ -5,7 +5,7 @@ import { nodeNameIn } from '../interfaces/processes.ts';
 import { valueWords } from '../judge/value-words.ts';
 import type { MessageText } from '../messages/message-trace.ts';
 import type { Move, PlanCase, Step } from '../plan/plan-case.ts';
-import type { SeenCall } from './call-watch.ts';
+import { isWork, type SeenCall } from './call-watch.ts';
 import { type Actor, describeSpan, type Happening } from './stage.ts';
 import type { Trial } from './trial.ts';
 
@@ -110,9 +110,16 @@ export function storyOf(trial: Trial): CaseStory {
   const mainAt = stage.happenings.findIndex(
     (one) => one.is === 'begin' && shown.includes(one.actor),
   );
+  const nodeOf = ({ call }: SeenCall): string => nodeNameIn(plan, call.line.node);
+  const workers = stage.happenings
+    .slice(Math.max(0, mainAt))
+    .flatMap((one) =>
+      one.is === 'call' && !one.actor && isWork(one.seen) ? nodeOf(one.seen) : [],
+    );
+  const hasSeveralWorkers = new Set(workers).size > 1;
   const columnOf = (seen: SeenCall, actor: Actor | undefined): number => {
     if (actor !== undefined) return shown.indexOf(actor);
-    const name = `in the background on ${nodeNameIn(plan, seen.call.line.node)}`;
+    const name = `in the background${hasSeveralWorkers ? '' : ` on ${nodeOf(seen)}`}`;
     return columns.includes(name) ? columns.indexOf(name) : columns.push(name) - 1;
   };
   const usedLines = new Set(
@@ -139,10 +146,10 @@ export function storyOf(trial: Trial): CaseStory {
     const { request, reply } = seen.call;
     const mark = happening.is === 'call' ? stage.marks.get(seen) : undefined;
     if (happening.is === 'call' && mark !== undefined && stage.wasReleased(seen))
-      return { column, text: '', mark };
+      return { column, text: '', mark: `${mark} before ${describeStep({ ...seen.step, nth: 1 })}` };
     return {
       column,
-      text: textOf(request),
+      text: `${hasSeveralWorkers && !actor ? `${nodeOf(seen)}: ` : ''}${textOf(request)}`,
       ...(reply && { reply: textOf(reply) }),
       ...(mark && { mark }),
     };

@@ -6,7 +6,7 @@ export interface CaseRow {
   readonly column?: number;
   readonly text: string;
   readonly reply?: string;
-  /** What Umpire has done here, such as `waits here`. */
+  /** What Umpire has done here, such as holding the call. */
   readonly mark?: string;
 }
 
