@@ -20,8 +20,10 @@ export interface CaseStory {
 
 /** A difference from each outcome that `atomic` allows. */
 export interface AtomicFinding {
-  /** Findings with one name have one cause. A test accepts a finding by it. */
+  /** A test accepts a finding by it. */
   readonly name: string;
+  /** Findings that share one of these are reported together. */
+  readonly causes: readonly string[];
   /** The wrong rows or responses, beside the nearest allowed outcome. */
   readonly differences: readonly string[];
 }

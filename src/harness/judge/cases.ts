@@ -7,7 +7,7 @@ import type { CheckResult } from '../../checker/verdict.ts';
 import { inClauses } from '../../checker/wording.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FactSource } from '../facts/faults.ts';
-import type { CaseCoverage, FailedCase } from '../interfaces/cases.ts';
+import type { AtomicFinding, CaseCoverage, FailedCase } from '../interfaces/cases.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { caseLines } from './case-text.ts';
 
@@ -18,27 +18,49 @@ const LISTED_MAX = 5;
 const coverageOf = (source: FactSource): CaseCoverage | undefined =>
   factsOf(source).notes('coverage')[0]?.value;
 
+interface AtomicCase extends FailedCase {
+  readonly atomic: AtomicFinding;
+  readonly time: number;
+}
+
+/** The findings of `atomic`, grouped by their cause. */
+function atomicGroupsOf(source: FactSource): [AtomicCase, ...AtomicCase[]][] {
+  const groups: [AtomicCase, ...AtomicCase[]][] = [];
+  for (const { value, time } of factsOf(source).notes('failed-case')) {
+    const { atomic } = value;
+    if (atomic === undefined) continue;
+    const sharesCause = (other: AtomicCase): boolean =>
+      other.atomic.causes.some((cause) => atomic.causes.includes(cause));
+    const group = groups.find((cases) => cases.some(sharesCause));
+    if (group === undefined) groups.push([{ ...value, atomic, time }]);
+    else group.push({ ...value, atomic, time });
+  }
+  return groups;
+}
+
 export function checkAtomic(evidence: Evidence): CheckResult {
   const findings = new Findings();
-  const notes = factsOf(evidence).notes('failed-case');
-  findings.looked = Math.max(
-    notes.filter(({ value }) => value.atomic).length,
-    coverageOf(evidence)?.compared ?? 0,
-  );
-  for (const { value, time } of notes) {
-    if (value.atomic === undefined) continue;
-    const { name, differences } = value.atomic;
+  const groups = atomicGroupsOf(evidence);
+  findings.looked = Math.max(groups.length, coverageOf(evidence)?.compared ?? 0);
+  for (const group of groups) {
+    const [{ atomic, entries, time }] = group;
+    const names = group.map((one) => `'${one.atomic.name}'`).join(', ');
     findings.add({
-      kind: name.replace(/\W+/g, '-'),
+      kind: atomic.name.replace(/\W+/g, '-'),
       property: property('Not atomic'),
       ...inClauses(
-        name,
-        `: ${differences.join('; ')}`,
-        `. If that is correct, write atomic: { accept: ['${name}'] }`,
+        atomic.name,
+        `: ${atomic.differences.join('; ')}`,
+        `. If that is correct, write atomic: { accept: [${names}] }`,
       ),
-      entries: value.entries,
+      entries,
       time,
-      story: [value.title, '', ...caseLines(value)],
+      story: group.flatMap((one) => [
+        `${one.atomic.name}: ${one.title}`,
+        '',
+        ...caseLines(one),
+        '',
+      ]),
     });
   }
   const result = findings.result(
@@ -74,8 +96,7 @@ export const failedCaseOf = (
 
 /** The names of all findings of `atomic`, if there are several. */
 export function atomicAdvice(source: FactSource): string[] {
-  const notes = factsOf(source).notes('failed-case');
-  const names = notes.flatMap(({ value }) => (value.atomic ? `'${value.atomic.name}'` : []));
+  const names = atomicGroupsOf(source).map(([{ atomic }]) => `'${atomic.name}'`);
   if (names.length < 2) return [];
   return [
     `\`atomic\` has ${names.length} findings, each with its case in the report: ${names.join(', ')}`,

@@ -17,7 +17,7 @@ import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { Case } from '../interfaces/search.ts';
-import { caseOf } from './cases.ts';
+import { ATOMIC, caseOf } from './cases.ts';
 import { countedOverlaps } from './fault-counts.ts';
 import { type Gap, untilOf } from './losses.ts';
 import { beginningOf, placeOf } from './met-faults.ts';
@@ -166,7 +166,9 @@ export function faultsReasonOf(
 }
 
 /** The headline has only one kind of anomaly. */
-function kindsText({ check: { kinds = {}, loss } }: Finding): string {
+function kindsText({ check: { checker, kinds = {}, loss } }: Finding): string {
+  // Its findings are listed by their names.
+  if (checker === ATOMIC) return '';
   const counts = Object.entries(kinds).map(([kind, count]) => {
     // One anomaly stands for all writes that a read lacks.
     const isLoss = loss !== undefined && isLossKind(kind);

@@ -2,13 +2,13 @@
 
 import { assert } from '../../base/assert.ts';
 import { perform, race, sleep, type Task } from '../../base/task.ts';
-import { CaseSearch } from '../cases/case-search.ts';
 import { type Fingerprint, streamsOf } from '../interfaces/machines.ts';
 import type { Lockstep, Runnable } from '../interfaces/runnable.ts';
 import type { Remains, World } from '../interfaces/world.ts';
 import type { Fork } from '../plan/fork.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
+import { CaseSearch } from './cases/case-search.ts';
 import {
   awaitReplicas,
   endSessions,

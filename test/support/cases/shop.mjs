@@ -59,9 +59,9 @@ const routes = {
 
 // Open orders expire after two days.
 const expiry = `UPDATE orders SET state = 'expired' WHERE placed < $1 AND ${has('sweep') ? "state <> 'expired'" : "state = 'open'"}`;
-setInterval(() => query(expiry, [new Date(Date.now() - 2 * 86_400_000)]).catch(() => {}), 3_600_000);
+setInterval(() => void query(expiry, [new Date(Date.now() - 2 * 86_400_000)]).catch(() => {}), 3_600_000);
 
-createServer(async (request, response) => {
+async function respond(request, response) {
   const [, name, id, action] = request.url.split('/');
   try {
     const body = JSON.parse(Buffer.concat(await request.toArray()).toString() || '{}');
@@ -71,4 +71,6 @@ createServer(async (request, response) => {
     console.log(error.stack);
     response.writeHead(500).end();
   }
-}).listen(Number(process.env.PORT), process.env.HOST);
+}
+
+createServer((request, response) => void respond(request, response)).listen(Number(process.env.PORT), process.env.HOST);

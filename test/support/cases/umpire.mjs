@@ -36,5 +36,5 @@ export const workloads = [
     shop(`atomic-${bug}`, bug, { atomic: true }),
   ]),
   shop('brief', 'halves', { invariants: { 'a shipped order has a parcel': { alwaysEmpty: shippedWithoutParcel } } }),
-  shop('accepted', 'halves', { atomic: { accept: ['ship is half done in orders'] } }),
+  shop('accepted', 'halves', { atomic: { accept: ['ship is half done in parcels'] } }),
 ];

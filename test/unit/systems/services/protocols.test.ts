@@ -20,6 +20,7 @@ function follow(protocol, turns: string[]) {
     message: (text, fields = {}) => seen.texts.push([text, ...Object.values(fields)].join(' ')),
     acknowledged: (write) => seen.writes.push(write),
     holds() {},
+    settled() {},
   }).map((parser) => new StreamParser(parser));
   for (const [turn, text] of turns.entries())
     for (const byte of Buffer.from(text, 'latin1')) parsers[turn % 2].push(Uint8Array.of(byte));
@@ -211,6 +212,7 @@ test.each(PROTOCOLS)(
         message: note,
         acknowledged: note,
         holds: note,
+        settled: note,
       }).entries()) {
         const next = (piece) => {
           const asked = parser.next(piece);

@@ -1,10 +1,10 @@
 /** Puts a case into words: its title, and its requests side by side. */
-import { shortened } from '../../base/plain-text.ts';
-import type { CaseRow, CaseStory } from '../interfaces/cases.ts';
-import { nodeNameIn } from '../interfaces/processes.ts';
-import { valueWords } from '../judge/value-words.ts';
-import type { MessageText } from '../messages/message-trace.ts';
-import type { Move, PlanCase, Step } from '../plan/plan-case.ts';
+import { shortened } from '../../../base/plain-text.ts';
+import type { CaseRow, CaseStory } from '../../interfaces/cases.ts';
+import { nodeNameIn } from '../../interfaces/processes.ts';
+import { valueWords } from '../../judge/value-words.ts';
+import type { MessageText } from '../../messages/message-trace.ts';
+import type { Move, PlanCase, Step } from '../../plan/plan-case.ts';
 import { isWork, type SeenCall } from './call-watch.ts';
 import { type Actor, describeSpan, type Happening } from './stage.ts';
 import type { Trial } from './trial.ts';

@@ -1,5 +1,5 @@
 /** How long the cases wait, and how much they may do. Simulated time is nearly free, but real time is not. */
-import type { World } from '../interfaces/world.ts';
+import type { World } from '../../interfaces/world.ts';
 
 export interface Timing {
   /** The calls of the first moments after the setup may belong to the start. */

@@ -1,7 +1,7 @@
 /** What each kind of case does to its main move. */
-import { all, race, Signal, sleep, type Task } from '../../base/task.ts';
-import type { Fate } from '../interfaces/service-calls.ts';
-import type { PlanCase, Role, Send, Step } from '../plan/plan-case.ts';
+import { all, race, Signal, sleep, type Task } from '../../../base/task.ts';
+import type { Fate } from '../../interfaces/service-calls.ts';
+import type { PlanCase, Role, Send, Step } from '../../plan/plan-case.ts';
 import { isWork, keyOf, type SeenCall } from './call-watch.ts';
 import type { Request, Sender } from './requests.ts';
 import { type Actor, type Stage, Unplayable } from './stage.ts';

@@ -1,6 +1,6 @@
 /** Carries out one case, without checking its result. */
-import type { Task } from '../../base/task.ts';
-import type { PlanCase } from '../plan/plan-case.ts';
+import type { Task } from '../../../base/task.ts';
+import type { PlanCase } from '../../plan/plan-case.ts';
 import { type Hooks, type Performance, perform } from './experiments.ts';
 import type { Subject } from './requests.ts';
 import { type Played, Stage, type Tools, Unplayable } from './stage.ts';

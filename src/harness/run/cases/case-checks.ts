@@ -1,21 +1,21 @@
 /** Checks the system after each case, so that a later case cannot repair the damage. A failure is recorded with the case that shows it. */
-import { all, sleep, type Task } from '../../base/task.ts';
-import { type Finding, isAboutWrite, violationsIn } from '../../checker/findings.ts';
-import type { CheckResult } from '../../checker/verdict.ts';
-import { MIN_CALLS } from '../facts/node-answers.ts';
-import { isRefusal } from '../history/outcome.ts';
-import type { AtomicFinding, FailedCase } from '../interfaces/cases.ts';
-import { headlineOf } from '../judge/finding-text.ts';
-import type { PlanCase, Send } from '../plan/plan-case.ts';
-import { Patience } from '../run/catch-up.ts';
-import type { Invariants } from '../run/invariants.ts';
+import { all, sleep, type Task } from '../../../base/task.ts';
+import { type Finding, isAboutWrite, violationsIn } from '../../../checker/findings.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import { MIN_CALLS } from '../../facts/node-answers.ts';
+import { isRefusal } from '../../history/outcome.ts';
+import type { AtomicFinding, FailedCase } from '../../interfaces/cases.ts';
+import { headlineOf } from '../../judge/finding-text.ts';
+import type { PlanCase, Send } from '../../plan/plan-case.ts';
+import { Patience } from '../catch-up.ts';
+import type { Invariants } from '../invariants.ts';
 import {
   areAnswers,
   pauseAfterMs,
   readEverywhere,
   trialReadsOf,
   violationsWith,
-} from '../run/trial-reads.ts';
+} from '../trial-reads.ts';
 import type { Sender } from './requests.ts';
 import { type Actor, Stage, type Tools, Unplayable } from './stage.ts';
 import { storyOf } from './story.ts';

@@ -1,17 +1,17 @@
 /** Sends the requests of the cases. It chooses their values and entities so that the requests of one case meet on the same data. */
-import { required } from '../../base/assert.ts';
-import { prngStream } from '../../base/prng.ts';
-import { all, type Task } from '../../base/task.ts';
-import { HistoryRecorder } from '../history/history.ts';
-import type { Ending } from '../history/outcome.ts';
-import { type CreatedEntity, type EntityId, kindOfReference } from '../interfaces/entities.ts';
-import type { DrawnOperation, RequestSource } from '../interfaces/workload.ts';
-import { plannedKinds } from '../plan/operations.ts';
-import type { PlanOperation } from '../plan/plan.ts';
-import { CASE_ID } from '../plan/plan-case.ts';
-import { canonicalJson } from '../plan/plan-hash.ts';
-import { type Choices, CLOSE_TIMEOUT_MS, ClientRunner } from '../run/client-runner.ts';
-import type { Run } from '../run/run.ts';
+import { required } from '../../../base/assert.ts';
+import { prngStream } from '../../../base/prng.ts';
+import { all, type Task } from '../../../base/task.ts';
+import { HistoryRecorder } from '../../history/history.ts';
+import type { Ending } from '../../history/outcome.ts';
+import { type CreatedEntity, type EntityId, kindOfReference } from '../../interfaces/entities.ts';
+import type { DrawnOperation, RequestSource } from '../../interfaces/workload.ts';
+import { plannedKinds } from '../../plan/operations.ts';
+import type { PlanOperation } from '../../plan/plan.ts';
+import { CASE_ID } from '../../plan/plan-case.ts';
+import { canonicalJson } from '../../plan/plan-hash.ts';
+import { type Choices, CLOSE_TIMEOUT_MS, ClientRunner } from '../client-runner.ts';
+import type { Run } from '../run.ts';
 
 /** The ids of one case differ by multiples of it, so that `id % 5`, `id % 7` or `id % 100` addresses the same row. */
 const STRIDE = 4200;

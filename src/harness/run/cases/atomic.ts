@@ -2,14 +2,14 @@
  * Checks `atomic`. A pair has to change the data as its requests do one after the other, and a request with a fault has to do all of its
  * changes or none. Each comparison runs on fresh data, so a difference counts only if it comes back while the references stay the same.
  */
-import { sleep, type Task } from '../../base/task.ts';
-import type { AtomicFinding } from '../interfaces/cases.ts';
-import type { ListChanges, RowChange } from '../interfaces/running-service.ts';
-import type { PlanCase, Role } from '../plan/plan-case.ts';
-import { pauseAfterMs } from '../run/trial-reads.ts';
-import { mayStoreData } from '../support/service-files.ts';
+import { sleep, type Task } from '../../../base/task.ts';
+import type { AtomicFinding } from '../../interfaces/cases.ts';
+import type { ListChanges, RowChange } from '../../interfaces/running-service.ts';
+import type { PlanCase, Role } from '../../plan/plan-case.ts';
+import { mayStoreData } from '../../support/service-files.ts';
+import { pauseAfterMs } from '../trial-reads.ts';
 import { type Change, changesOf, excessOf, type Line, merged, Noise, rowOf } from './outcomes.ts';
-import type { Stage, Tools } from './stage.ts';
+import type { Tools } from './stage.ts';
 import { nameOfMove } from './story.ts';
 import { type Trial, type TrialHooks, tryCase } from './trial.ts';
 
@@ -104,7 +104,7 @@ export class Atomicity {
       *begin(): Task {
         prepared = yield* list();
       },
-      *end(_: Stage): Task {
+      *end(): Task {
         rows = yield* list();
       },
     };
@@ -269,6 +269,13 @@ function isRepeated(samples: readonly Outcome[]): boolean {
   return new Set(endings).size <= 1 && samples.every(({ trial }) => trial.isReached);
 }
 
+/** One unprotected step races with many requests, and two requests race in both orders. */
+function causesOf(planned: PlanCase): string[] {
+  const name = nameOfMove(planned.main);
+  if (planned.kind !== 'pair') return [`fault of ${name}`];
+  return [`${name} before ${planned.step.name}`, `pair of ${[name, planned.other.f].sort()}`];
+}
+
 function describe(trial: Trial, { reference, got, wanted, wrongRoles }: Mismatch): AtomicFinding {
   const { planned } = trial;
   const tables = [...new Set([...got, ...wanted].map(({ table }) => table))].sort().join(', ');
@@ -287,6 +294,7 @@ function describe(trial: Trial, { reference, got, wanted, wrongRoles }: Mismatch
   };
   return {
     name: `${nameOfMove(planned.main)} ${how} ${tables || 'its response'}`,
+    causes: causesOf(planned),
     differences: [
       ...linesText(got, wanted).map((text) => `only this case ${text}`),
       ...linesText(wanted, got).map((text) => `only the run ${reference.title} ${text}`),

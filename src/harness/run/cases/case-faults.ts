@@ -1,12 +1,12 @@
 /** The faults of cases. The nemesis records, verifies and heals them as it does those of the plan. */
-import { required } from '../../base/assert.ts';
-import { now, sleep, type Task } from '../../base/task.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
-import { sparedNodes } from '../interfaces/node-kinds.ts';
-import { processOf } from '../interfaces/processes.ts';
-import { faultKindsOf } from '../nemesis/faults.ts';
-import { CASE_ID, type Span, type StepFault } from '../plan/plan-case.ts';
-import type { Run } from '../run/run.ts';
+import { required } from '../../../base/assert.ts';
+import { now, sleep, type Task } from '../../../base/task.ts';
+import type { FaultKind } from '../../interfaces/fault-kind.ts';
+import { sparedNodes } from '../../interfaces/node-kinds.ts';
+import { processOf } from '../../interfaces/processes.ts';
+import { faultKindsOf } from '../../nemesis/faults.ts';
+import { CASE_ID, type Span, type StepFault } from '../../plan/plan-case.ts';
+import type { Run } from '../run.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

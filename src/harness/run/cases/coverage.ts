@@ -1,6 +1,6 @@
 /** Counts what the cases have covered, so that a pass can say what it rests on. */
-import type { CaseCoverage } from '../interfaces/cases.ts';
-import { type PlanCase, skipsTime } from '../plan/plan-case.ts';
+import type { CaseCoverage } from '../../interfaces/cases.ts';
+import { type PlanCase, skipsTime } from '../../plan/plan-case.ts';
 import { idOfStep, type Scene } from './scenes.ts';
 import { describeStep, nameOfMove } from './story.ts';
 import type { Trial } from './trial.ts';

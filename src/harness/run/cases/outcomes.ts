@@ -1,5 +1,5 @@
 /** What a case has changed in the databases, in a form that can be compared with the changes of a case on other data. */
-import type { Cells, RowChange } from '../interfaces/running-service.ts';
+import type { Cells, RowChange } from '../../interfaces/running-service.ts';
 
 /** One changed row. A column that has changed by a number has that number as a second property. */
 export interface Change {
@@ -58,8 +58,8 @@ const placeOf = ({ table, verb }: Change, property = ''): string => `${verb} ${t
 export class Noise {
   readonly #places = new Set<string>();
 
-  /** `samples` are the changes of equal runs. Returns false if even their numbers of rows differ. */
-  learn(samples: readonly (readonly Change[])[]): boolean {
+  /** `samples` are the changes of equal runs. */
+  learn(samples: readonly (readonly Change[])[]): void {
     const [first, ...others] = samples.map((changes) => {
       const values = new Map<string, string[]>();
       const add = (place: string, text: string): void =>
@@ -70,15 +70,12 @@ export class Noise {
       }
       return values;
     });
-    let isSteady = true;
     for (const other of others) {
       for (const place of new Set([...(first?.keys() ?? []), ...other.keys()])) {
         const [one = [], two = []] = [first?.get(place), other.get(place)];
         if (`${one.toSorted()}` !== `${two.toSorted()}`) this.#places.add(place);
-        isSteady &&= one.length === two.length;
       }
     }
-    return isSteady;
   }
 
   /** After a fault, a new row may count its attempts, or keep the last error. */

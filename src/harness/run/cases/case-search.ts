@@ -2,18 +2,18 @@
  * Tries each step of each request. It learns the steps by running the requests alone, and then runs the cases of those steps, the likeliest
  * first. Cases without a fault come before the others, because a fault excuses the server errors of the next minute.
  */
-import { required } from '../../base/assert.ts';
-import { prngStream } from '../../base/prng.ts';
-import { sleep, type Task } from '../../base/task.ts';
-import type { CaseCoverage } from '../interfaces/cases.ts';
-import { processOf } from '../interfaces/processes.ts';
-import { isReading } from '../interfaces/workload.ts';
-import { type PlanCase, type PlanCases, skipsTime } from '../plan/plan-case.ts';
-import { awaitOperations, tryChecks } from '../run/first-calls.ts';
-import { offsetAbove } from '../run/fresh-ids.ts';
-import type { Invariants } from '../run/invariants.ts';
-import { EarlyEnd, type Run } from '../run/run.ts';
-import { violationsWith } from '../run/trial-reads.ts';
+import { required } from '../../../base/assert.ts';
+import { prngStream } from '../../../base/prng.ts';
+import { sleep, type Task } from '../../../base/task.ts';
+import type { CaseCoverage } from '../../interfaces/cases.ts';
+import { processOf } from '../../interfaces/processes.ts';
+import { isReading } from '../../interfaces/workload.ts';
+import { type PlanCase, type PlanCases, skipsTime } from '../../plan/plan-case.ts';
+import { awaitOperations, tryChecks } from '../first-calls.ts';
+import { offsetAbove } from '../fresh-ids.ts';
+import type { Invariants } from '../invariants.ts';
+import { EarlyEnd, type Run } from '../run.ts';
+import { violationsWith } from '../trial-reads.ts';
 import { Atomicity, isComparable } from './atomic.ts';
 import { CallWatch } from './call-watch.ts';
 import { CaseChecks } from './case-checks.ts';

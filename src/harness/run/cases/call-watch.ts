@@ -2,17 +2,17 @@
  * Follows the calls of all nodes to their services. It tells work from the polls and heartbeats of an idle application, and so knows when
  * the background work of a request is done.
  */
-import { sleep, type Task } from '../../base/task.ts';
+import { sleep, type Task } from '../../../base/task.ts';
 import type {
   CallMeaning,
   CallObserver,
   Fate,
   Line,
   ServiceCall,
-} from '../interfaces/service-calls.ts';
-import type { UsedServices } from '../interfaces/used-services.ts';
-import type { World } from '../interfaces/world.ts';
-import type { Step } from '../plan/plan-case.ts';
+} from '../../interfaces/service-calls.ts';
+import type { UsedServices } from '../../interfaces/used-services.ts';
+import type { World } from '../../interfaces/world.ts';
+import type { Step } from '../../plan/plan-case.ts';
 import type { Timing } from './timing.ts';
 
 export interface SeenCall {

@@ -6,7 +6,7 @@ import {
   type StepFault,
   spans,
   variants,
-} from '../plan/plan-case.ts';
+} from '../../plan/plan-case.ts';
 import {
   areRelated,
   conflicts,

@@ -1,12 +1,12 @@
 /** The moves of one case: requests, restarts and the passing of time. It keeps all that happens, for the story and the comparisons. */
-import { required } from '../../base/assert.ts';
-import { sleep, type Task } from '../../base/task.ts';
-import type { Ending } from '../history/outcome.ts';
-import type { EntityId } from '../interfaces/entities.ts';
-import type { Fate, Line } from '../interfaces/service-calls.ts';
-import type { Move, Role, Send, Span } from '../plan/plan-case.ts';
-import type { Run } from '../run/run.ts';
-import { awaitServing } from '../world/shared/ensemble.ts';
+import { required } from '../../../base/assert.ts';
+import { sleep, type Task } from '../../../base/task.ts';
+import type { Ending } from '../../history/outcome.ts';
+import type { EntityId } from '../../interfaces/entities.ts';
+import type { Fate, Line } from '../../interfaces/service-calls.ts';
+import type { Move, Role, Send, Span } from '../../plan/plan-case.ts';
+import { awaitServing } from '../../world/shared/ensemble.ts';
+import type { Run } from '../run.ts';
 import { type CallWatch, isWork, keyOf, type Rhythm, type SeenCall } from './call-watch.ts';
 import { type CaseFaults, endOfSpan, type Heal } from './case-faults.ts';
 import type { Request, Requests, Sender, Subject } from './requests.ts';

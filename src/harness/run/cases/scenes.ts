@@ -1,6 +1,6 @@
 /** A scene is a move in one state of the data, with the steps that it takes there. The cases are derived from the scenes. */
-import type { CallMeaning } from '../interfaces/service-calls.ts';
-import type { Move, Step } from '../plan/plan-case.ts';
+import type { CallMeaning } from '../../interfaces/service-calls.ts';
+import type { Move, Step } from '../../plan/plan-case.ts';
 import { hasEmptyReply, keyOf, type SeenCall } from './call-watch.ts';
 import type { Played } from './stage.ts';
 import { nameOfMove } from './story.ts';

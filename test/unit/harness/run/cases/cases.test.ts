@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { endOfSpan } from '../../../../../src/harness/run/cases/case-faults.ts';
+import { changesOf, excessOf, Noise } from '../../../../../src/harness/run/cases/outcomes.ts';
+import { postgresMeaningOf } from '../../../../../src/systems/services/postgres-protocol.ts';
+import { redisMeaningOf } from '../../../../../src/systems/services/redis-protocol.ts';
+
+test.each([
+  [
+    'SELECT * FROM "public"."Orders" o JOIN items ON true WHERE id IN (1, 2, 3)',
+    'SELECT * FROM "public"."Orders" o JOIN items ON true WHERE id IN (?)',
+    'read',
+    ['orders', 'items'],
+  ],
+  [
+    'SELECT 1 FROM t2 WHERE a = $1 FOR UPDATE NOWAIT',
+    'SELECT ? FROM t2 WHERE a = ? FOR UPDATE NOWAIT',
+    'write',
+    ['t2'],
+  ],
+  [
+    "INSERT INTO a VALUES (1, 'it''s'), (2, 'b') ON CONFLICT DO UPDATE SET x = 1",
+    'INSERT INTO a VALUES (?) ON CONFLICT DO UPDATE SET x = ?',
+    'write',
+    ['a'],
+  ],
+  ['SELECT transfer(1, 2)', 'SELECT transfer(?)', 'write', undefined],
+  ['BEGIN; DELETE FROM a', 'BEGIN; DELETE FROM a', 'write', ['a']],
+  ['SAVEPOINT s1', 'SAVEPOINT s1', 'control', []],
+  ['COMMIT', 'COMMIT', 'commit', []],
+])('%s is a step', (sql, name, effect, data) => {
+  expect(postgresMeaningOf(sql)).toEqual({ name, effect, data });
+});
+
+test.each([
+  ['GET page:17', { name: 'GET page', effect: 'read', data: ['page'] }],
+  ['SET lock:a1 x NX', { name: 'SET lock', effect: 'write', data: ['lock'] }],
+  ['EVALSHA ab12 1 k', { name: 'EVALSHA ab12', effect: 'write', data: undefined }],
+  ['MULTI', { name: 'MULTI', effect: 'control', data: [] }],
+])('%s is a step', (command, meaning) => {
+  expect(redisMeaningOf(command)).toEqual(meaning);
+});
+
+test.each([
+  ['midnight', '2026-01-31T10:00:00Z', '2026-02-01T00:00:01.000Z'],
+  ['midnight', '2026-01-31T23:30:00Z', '2026-02-02T00:00:01.000Z'],
+  ['month', '2026-01-05T10:00:00Z', '2026-02-01T00:00:01.000Z'],
+  ['month', '2026-12-28T10:00:00Z', '2027-02-01T00:00:01.000Z'],
+])('%s after %s', (span, now, end) => {
+  expect(new Date(endOfSpan(span, Date.parse(now))).toISOString()).toBe(end);
+});
+
+/** One run adds an entry with a generated id, and raises a counter that all runs share. */
+const run = (id, value, hits, step = 1) =>
+  changesOf(
+    [
+      {
+        table: 'entries',
+        key: `${id}`,
+        after: { id, name: `user${value}`, at: `2026-01-0${id}T10:00:00` },
+      },
+      { table: 'counters', key: '1', before: { id: 1, hits }, after: { id: 1, hits: hits + step } },
+    ],
+    new Map([[`${value}`, '<main>']]),
+  );
+
+test('generated ids and times are noise, but the amount by which a shared counter changes is not', () => {
+  const noise = new Noise();
+  const samples = [run(1, 501, 10), run(2, 502, 11)];
+  noise.learn(samples);
+  const excess = (changes) => excessOf(noise.linesOf(changes), noise.linesOf(samples[0]));
+  expect(excess(run(3, 503, 12))).toEqual([]);
+  expect(excess(run(3, 503, 12, 2))).toEqual([
+    { table: 'counters', action: 'updates counters', cells: ['hits changes by 2'] },
+  ]);
+});
