@@ -173,7 +173,8 @@ describe('driver', () => {
   });
 
   test('a turn ends after the input that had arrived', async () => {
-    const { core, driver } = open();
+    // On a real clock, a busy host would end the turn by its time limit.
+    const { core, driver } = open({ clock: { now: () => 0, wallMs: () => 0 } });
     core.react = ({ type }, effects) => {
       if (type === 'started') effects.push({ type: 'await-turn' });
     };
