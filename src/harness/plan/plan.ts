@@ -5,7 +5,8 @@
 
 import * as z from 'zod';
 import type { Behaviour, BehaviourStep } from './behaviour.ts';
-import { casesSchema, type PlanCases } from './plan-case.ts';
+import { casesSchema } from './case-schema.ts';
+import type { PlanCases } from './plan-case.ts';
 import { type FaultTarget, type PlanFault, picks, type Trigger } from './plan-fault.ts';
 import { HEARTBEAT_KEY } from './stored-keys.ts';
 
