@@ -65,14 +65,15 @@ const forAll = async (holds) =>
 
 test('a default plan has all phases, a long pause, and a long outage at its end', () =>
   forAll((system, seed) => {
-    const { faults, omitted } = planOf(system, seed);
+    const { faults, omitted, knobs, cases } = planOf(system, seed);
     const planned = faults.filter(({ start }) => start.insteadOf === undefined);
     expect(omitted).toBeUndefined();
     expect(planned.some(({ kind, end }) => kind === 'pause' && end.afterMs >= 11_000)).toBe(true);
     const { start, end } = planned.at(-1);
     expect(end.afterMs).toBeGreaterThanOrEqual(16_000);
-    expect(start.atMs + end.afterMs).toBeGreaterThan(89_000);
-    expect(start.atMs + end.afterMs).toBeLessThanOrEqual(90_000);
+    expect(start.atMs + end.afterMs).toBeGreaterThan(knobs.timeLimitMs - 1000);
+    expect(start.atMs + end.afterMs).toBeLessThanOrEqual(knobs.timeLimitMs);
+    expect(knobs.timeLimitMs === 90_000).toBe(cases === undefined);
   }));
 
 test('with a service and roles, the long pause takes a node that waits for the lead', () => {

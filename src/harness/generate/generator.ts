@@ -144,16 +144,18 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     });
     return withFailovers(short, { ...options, timeLimitMs: lengthMs }, own('failovers'));
   };
-  const phased =
-    options.hasPhases === true && script === undefined && kinds.length > 0
-      ? drawPhases({
-          ...{ timeLimitMs, mix, draw: drawing, prng: stream('phases') },
-          kinds: sparingNodes(kinds, system, nodes),
-          mayTalk: Object.keys(system.ports).length > 0 || system.nodes.kind !== 'module',
-          hasFollowers: nodes > 1 && reportsRoles(system),
-          hasSpareServices: system.nodes.kind === 'compose',
-        })
-      : undefined;
+  const hasPhases = options.hasPhases === true && script === undefined && kinds.length > 0;
+  const cases = hasPhases ? casesOf(workload, kinds, timeLimitMs) : undefined;
+  const phased = hasPhases
+    ? drawPhases({
+        ...{ timeLimitMs, mix, draw: drawing, prng: stream('phases') },
+        kinds: sparingNodes(kinds, system, nodes),
+        mayTalk: Object.keys(system.ports).length > 0 || system.nodes.kind !== 'module',
+        hasFollowers: nodes > 1 && reportsRoles(system),
+        hasCases: cases !== undefined,
+        hasSpareServices: system.nodes.kind === 'compose',
+      })
+    : undefined;
   const faults =
     script?.faults ?? phased?.faults ?? mix(sparingNodes(kinds, system, nodes), timeLimitMs);
   const owesFailover = script === undefined && mustFailOver(options, faults);
@@ -202,6 +204,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     background: system.background && backgroundOf(system).map(({ name }) => name),
     knobs: {
       ...knobs,
+      timeLimitMs: phased?.lengthMs ?? knobs.timeLimitMs,
       operationTimeoutMs: limits?.timeoutMs ?? knobs.operationTimeoutMs,
       ...(progressMs === undefined ? {} : { progressMs }),
       ...(typeof failoverProgressMs === 'number' && { failoverProgressMs }),
@@ -214,7 +217,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     },
     clients,
     faults,
-    cases: phased && casesOf(workload, kinds, timeLimitMs),
+    cases,
     phases: phased?.phases,
     omitted: phased?.omitted.length ? phased.omitted : undefined,
     behaviour: scenario?.behaviour,

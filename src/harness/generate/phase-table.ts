@@ -91,17 +91,20 @@ export interface Shape {
   readonly mayTalk: boolean;
   /** True if there are several nodes, and they say which one leads. */
   readonly hasFollowers: boolean;
+  /** True if cases have tried the steps of the requests before. The phases then only add what needs load, time or several faults. */
+  readonly hasCases: boolean;
 }
 
 /** Returns the phases by their importance. A short run has only the first ones. */
 export function phasesFor(
   kinds: readonly FaultKind[],
   prng: Prng,
-  { mayTalk, hasFollowers }: Shape,
+  { mayTalk, hasFollowers, hasCases }: Shape,
 ): readonly Phase[] {
-  const ofServices = groupsOf(kinds.filter((kind) => kind.service && hasOwnPhase(kind))).map(
-    (group) => prng.shuffle(group),
-  );
+  const isTried = (kind: FaultKind): boolean => hasCases && ownNameOf(kind) === 'lose-reply';
+  const ofServices = groupsOf(
+    kinds.filter((kind) => kind.service && hasOwnPhase(kind) && !isTried(kind)),
+  ).map((group) => prng.shuffle(group));
   const bySeries = Map.groupBy(ofServices, ([kind]) => kind?.series);
   const others = bySeries.get(undefined) ?? [];
   const ofNodes = kinds.filter((kind) => !kind.service && hasOwnPhase(kind)).map((kind) => [kind]);
@@ -119,7 +122,7 @@ export function phasesFor(
   const short = (choices: readonly Choice[], weight: number, title = titleOf(choices)): Phase => ({
     title,
     choices: choices.flatMap(forEachService),
-    weight,
+    weight: hasCases ? 0 : weight,
     load: prng.pick(['steady', 'bursts'] as const),
   });
   const inSeries = (title: string, choices: readonly Choice[], series: Series): Phase => ({

@@ -70,6 +70,8 @@ export interface Phased {
   readonly faults: readonly PlanFault[];
   readonly phases: readonly PlanPhase[];
   readonly omitted: readonly string[];
+  /** After cases, the phases may leave a part of the time limit unused. */
+  readonly lengthMs: number;
 }
 
 export function drawPhases(options: PhaseOptions): Phased {
@@ -77,8 +79,10 @@ export function drawPhases(options: PhaseOptions): Phased {
   const rounds = Math.max(1, Math.floor(options.timeLimitMs / PHASES_MS));
   for (let round = 0; round < rounds; round++)
     writer.addRound(round, Math.floor((options.timeLimitMs * (round + 1)) / rounds));
-  const { faults, phases, omitted } = writer;
-  return { faults, phases, omitted: [...omitted] };
+  const { faults, phases, omitted, atMs } = writer;
+  const { hasCases, timeLimitMs } = options;
+  const lengthMs = hasCases ? Math.min(atMs, timeLimitMs) : timeLimitMs;
+  return { faults, phases, omitted: [...omitted], lengthMs };
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
@@ -141,15 +145,20 @@ class PhaseWriter {
     this.#prng = options.prng;
   }
 
+  get atMs(): number {
+    return this.#atMs;
+  }
+
   addRound(round: number, untilMs: number): void {
-    const { kinds } = this.#options;
+    const { kinds, hasCases } = this.#options;
     const roundMs = untilMs - this.#atMs;
     const all = phasesFor(kinds, this.#prng, this.#options);
     // Replicas need overlapping faults most, and some kinds run only there.
     const mixWeight =
       (all.some(isOfService) ? 1 : 16) + 2 * kinds.filter((one) => !hasOwnPhase(one)).length;
     const expected = lengthsOf(all, roundMs - MIXED_MS, roundMs, mixWeight);
-    this.#addMix(round, roundMs - sum([...expected.values()]));
+    const leftMs = roundMs - sum([...expected.values()]);
+    this.#addMix(round, hasCases ? Math.min(leftMs, MIXED_MS) : leftMs);
     // Each kind has to fit into the first phase once, so that may have become longer.
     const lengths = lengthsOf([...expected.keys()], untilMs - this.#atMs, roundMs, 0);
     for (const phase of all) if (!lengths.has(phase)) this.omitted.add(phase.title);
