@@ -32,6 +32,7 @@ export interface Trial {
   /** For each read, the endings of all nodes. */
   readonly endings: readonly (readonly Ending[])[];
   readonly entries: readonly HistoryEntry[];
+  readonly hasFailedAssertion: boolean;
 }
 
 /** How long the run waits for background work after its last operation. Only a simulation can afford that time. */
@@ -68,12 +69,14 @@ export function* readEverywhere(
   // No process of the history has a number as high as its length.
   const unused = run.plan.clients.length + run.recorder.entries.length;
   const recorder = new HistoryRecorder(run.world, unused);
+  let hasFailedAssertion = false;
   const unrecorded: RunContext = {
     ...run,
     progress: undefined,
     serverErrors: undefined,
     // An assertion in a read that only runs at the end may be about data that is still on its way.
     assertionFailed: (node, { entry = -1, ...assertion }) => {
+      hasFailedAssertion = true;
       const f = recorder.entries[entry]?.f;
       if (f !== undefined && plannedKinds(run.plan).has(f)) run.assertionFailed?.(node, assertion);
     },
@@ -98,7 +101,7 @@ export function* readEverywhere(
   }
   const ofNodes = yield* all(nodes.map(readAt));
   const endings = reads.map((_, index) => ofNodes.flatMap((own) => own[index] ?? []));
-  return { endings, entries: recorder.entries };
+  return { endings, entries: recorder.entries, hasFailedAssertion };
 }
 
 /** Returns the history as if the trial reads were the final ones. */

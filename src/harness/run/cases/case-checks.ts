@@ -40,6 +40,9 @@ export class CaseChecks {
   /** A function of a test may reject a history only because it is short. It counts once it has accepted one. */
   #distrusted: ReadonlySet<string> | undefined;
   #finding: Finding | undefined;
+  /** The final reads may need data that no case has made yet. So a case waits for their response only if they have had one. */
+  #expectsAnswers = false;
+  #hasFailedAssertion = false;
   #waitedMs = 0;
   #isTimeSkipped = false;
 
@@ -191,12 +194,14 @@ export class CaseChecks {
       !invariant && !atomic;
     const canTry = reads.length === workload.final.operations(plan.workloadParams).length;
     if (!canTry || this.#isTimeSkipped || !workload.checkers.some(isOwn)) return [];
-    const { endings, entries } = yield* readEverywhere(
+    const { endings, entries, hasFailedAssertion } = yield* readEverywhere(
       run,
       reads.length === 0 ? [] : run.clientNodes,
       reads,
     );
-    if (!endings.every(areAnswers)) return undefined;
+    this.#hasFailedAssertion = hasFailedAssertion;
+    if (!endings.every(areAnswers)) return this.#expectsAnswers ? undefined : [];
+    this.#expectsAnswers = true;
     const violations = violationsWith(run, entries);
     const names = new Set(violations.map(({ checker }) => checker));
     const distrusted = new Set([...(this.#distrusted ?? names)].filter((name) => names.has(name)));
@@ -217,7 +222,14 @@ export class CaseChecks {
       yield* sleep(run.world, pauseAfterMs(patience.waitedMs));
       violations = yield* this.#violations();
     }
-    [this.#finding] = violationsIn(violations ?? []);
+    if (violations === undefined) {
+      this.#expectsAnswers = false;
+      if (!this.#hasFailedAssertion || withinMs === 0) return;
+      run.hasWaitedForWrite = true;
+      run.nemesis.decide('an assertion of the final reads keeps failing');
+      return;
+    }
+    [this.#finding] = violationsIn(violations);
     if (this.#finding === undefined) return;
     run.hasWaitedForWrite ||= isAboutWrite(this.#finding);
     run.nemesis.decide(headlineOf(this.#finding, run.word).sentence);
