@@ -175,7 +175,8 @@ export class NodeAnswers {
   #noteResponse(track: Track, call: Call): void {
     const { f, type, time, error } = call.completion;
     if (type !== 'ok') {
-      if (error !== RATE_LIMITED) track.refused.push(call);
+      // The state of an entity, such as a deleted order, explains a refusal on any node.
+      if (error !== RATE_LIMITED && call.invoke.entities === undefined) track.refused.push(call);
       return;
     }
     if (track.succeededNs < 0 && track.refused.length >= MIN_CALLS && !this.#isRead(f))

@@ -33,7 +33,7 @@ import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
 import { assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, crashAdvice, excusedExits } from './availability.ts';
-import { atomicAdvice, coverageNotes, coverageText } from './cases.ts';
+import { atomicAdvice, coverageNotes, coverageText, failedCaseOf } from './cases.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
 import { violationReasons } from './finding-text.ts';
@@ -262,6 +262,7 @@ export function judge(
           ...crashAdvice(system, recording),
         ]
       : [];
+  const isUnexplained = verdict === 'violation' && failedCaseOf(checks, recording) === undefined;
   const all = [
     ...found.values(),
     uncounted,
@@ -279,9 +280,7 @@ export function judge(
       ...advice,
       ...serviceEnds
         .filter(({ state }) => state !== 'premise' || verdict === 'pass')
-        .filter(
-          (end) => end.state !== 'hint' || (verdict === 'violation' && mayExplain(end, checks)),
-        )
+        .filter((end) => end.state !== 'hint' || (isUnexplained && mayExplain(end, checks)))
         .map(({ text }) => text),
     ),
     checks,
