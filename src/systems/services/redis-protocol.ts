@@ -24,6 +24,8 @@ const SUBSCRIPTION = /^[ps]?(un)?subscribe\b/i;
 const SCRIPT = /^(eval\w*|fcall|\S+\.\S+)( |$)/i;
 /** Letters that digits and further letters follow belong to a generated id. */
 const KEY_WORD = /^[a-z_]+(?![a-z_]|\d+[a-z])/i;
+/** The first byte of a TLS connection. */
+const TLS_HANDSHAKE = '\x16';
 /** The number of values for each element of an aggregate. */
 const WIDTHS: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2, '|': 2 };
 
@@ -84,10 +86,13 @@ export const redisProtocol: Protocol = ({ message, acknowledged }) => {
   const showsValues = mayStoreData();
   let hasSubscribed = false;
   let isInStep = true;
+  let isEncrypted = false;
 
   function* requests(): Parser {
     for (;;) {
-      const { text } = yield* readValue();
+      const { type, text } = yield* readValue();
+      isEncrypted = type === TLS_HANDSHAKE;
+      if (isEncrypted) return;
       message(text.replace(/(?<=^(hello \d )?auth ).*/i, '…'));
       isInStep &&= unanswered.length < MOST_REQUESTS && !/^(monitor|client reply)\b/i.test(text);
       hasSubscribed ||= SUBSCRIPTION.test(text);
@@ -99,6 +104,7 @@ export const redisProtocol: Protocol = ({ message, acknowledged }) => {
     let isQueueing = false;
     while (isInStep) {
       const { type, text } = yield* readValue();
+      if (isEncrypted) return;
       message(showsValues || '+-:'.includes(type) || text === NIL ? text : '…');
       // RESP 2 has no type for what is pushed.
       const isPushed =

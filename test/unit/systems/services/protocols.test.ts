@@ -305,6 +305,11 @@ test.each([
   expect(follow(redisProtocol, [requests, `${reply}+1\r\n+OK\r\n`]).writes).toEqual(['SET a 1']);
 });
 
+test('Redis with TLS shows no commands', () => {
+  const turns = ['\x16\x03\x01\0\n', '\x16\x03\x03\n', 'a\n', 'b\n'];
+  expect(follow(redisProtocol, turns)).toEqual({ texts: [], writes: [] });
+});
+
 test('direct TLS ends the parser of replies, as a granted request for TLS does', () => {
   const [requests, replies] = postgresProtocol({ message() {}, acknowledged() {}, holds() {} });
   new StreamParser(requests).push(Uint8Array.of(0x16, 3, 1, 2, 0));
