@@ -40,6 +40,8 @@ export interface ServiceCall {
 export type Fate = 'hold' | 'reset' | 'silence' | undefined;
 
 export interface CallObserver {
+  /** Called at the first bytes that a node sends on a connection. A login may come before its first call. */
+  opened(line: Line): void;
   /** Called before the request reaches the service. */
   sent(call: ServiceCall): Fate;
   /** Called before the reply reaches the node. */
@@ -55,8 +57,11 @@ const UNANSWERED_MAX = 1000;
 /** A service replies in the order of the requests. */
 export function followCalls(line: Line, observerNow: () => CallObserver | undefined): FollowCalls {
   const unanswered: ServiceCall[] = [];
+  let isNew = true;
   return ({ texts, wholeTexts, write, isSettled }, isRequest) => {
     const observer = observerNow();
+    if (isNew && isRequest) observer?.opened(line);
+    isNew &&= !isRequest;
     let fate: Fate;
     for (const [index, text] of texts.entries()) {
       if (isRequest) {

@@ -78,6 +78,8 @@ export class CallWatch implements CallObserver {
   readonly #lastOfLine = new WeakMap<Line, SeenCall>();
   readonly #lastOfNodeNs = new Map<number, number>();
   readonly #unanswered = new Set<SeenCall>();
+  /** The connections that have had no call yet, each with the time of its first bytes. */
+  readonly #openedNs = new Map<Line, number>();
   readonly #idle = new Map<string, IdleCall>();
   /** The keys of the calls that have been work with a result. */
   readonly #working = new Set<string>();
@@ -116,14 +118,22 @@ export class CallWatch implements CallObserver {
     return this.#lastOfNodeNs.get(node);
   }
 
-  /** True if a call of the last moments has no reply yet. */
+  /** True if a call of the last moments has no reply yet, or a node is logging in. */
   get isBusy(): boolean {
     const sinceNs = this.#world.nowNs() - this.#timing.blockedMs * 1e6;
     for (const seen of this.#unanswered) if (seen.sentNs < sinceNs) this.#unanswered.delete(seen);
-    return this.#unanswered.size > 0;
+    const loginsSinceNs = this.#world.nowNs() - this.#timing.loginMs * 1e6;
+    for (const [line, atNs] of this.#openedNs)
+      if (atNs <= loginsSinceNs) this.#openedNs.delete(line);
+    return this.#unanswered.size > 0 || this.#openedNs.size > 0;
+  }
+
+  opened(line: Line): void {
+    this.#openedNs.set(line, this.#world.nowNs());
   }
 
   sent(call: ServiceCall): Fate {
+    this.#openedNs.delete(call.line);
     const seen = this.#see(call);
     if (seen.meaning.effect !== 'control') {
       this.#lastOfLine.set(call.line, seen);

@@ -12,6 +12,8 @@ export interface Timing {
   readonly patientMs: number;
   /** A call without a reply for so long waits for a lock or for work. */
   readonly blockedMs: number;
+  /** A new connection counts as work for so long, unless its first call comes earlier. */
+  readonly loginMs: number;
   /** Work that goes on for longer never ends. */
   readonly endlessMs: number;
   /** How long the recovery from a fault may take to complete a request. */
@@ -24,6 +26,7 @@ const SIMULATED: Timing = {
   gapMs: 3,
   patientMs: 10_000,
   blockedMs: 20,
+  loginMs: 0,
   endlessMs: 200_000,
   recoveryMs: 6 * 60_000,
 };
@@ -34,14 +37,21 @@ const REAL: Timing = {
   gapMs: 4,
   patientMs: 300,
   blockedMs: 40,
+  loginMs: 500,
   endlessMs: 10_000,
   recoveryMs: 5000,
 };
 
+/** In a Compose project, each call and each reply also passes through the container engine. */
+const IN_CONTAINERS: Timing = { ...REAL, gapMs: 15 };
+
 /** About so many events of a simulation take a millisecond of processor time. */
 const EVENTS_PER_MS = 7;
 
-export const timingOf = ({ name }: World): Timing => (name === 'simulation' ? SIMULATED : REAL);
+export function timingOf({ name }: World): Timing {
+  if (name === 'simulation') return SIMULATED;
+  return name === 'container' ? IN_CONTAINERS : REAL;
+}
 
 /** A clock for the limit of the cases. In a simulation it does not depend on the speed of the host. */
 export function effortMsOf(world: World): number {
