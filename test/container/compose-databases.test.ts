@@ -20,7 +20,7 @@ beforeEach(async ({ skip }) => {
   image = await databaseImage();
 });
 
-/** Returns the test file that `init` writes, with a request, an invariant and a script of these faults. */
+/** Returns the test file that `init` writes, with a request, an invariant and a script of these faults, if there are any. */
 async function testFile(faults: readonly string[], forMs = 400): Promise<string> {
   const folder = newFolder();
   cpSync(ORDERS, folder, { recursive: true });
@@ -46,7 +46,7 @@ async function testFile(faults: readonly string[], forMs = 400): Promise<string>
   api:
     image: docker.io/library/${image} # init takes no service with the image of a database
     command: node /app.cjs
-    environment: { PGHOST: db, PGUSER: shop, PGDATABASE: sales, PGPASSWORD: '${PASSWORD}', BUG: }
+    environment: { PGHOST: db, PGUSER: shop, PGDATABASE: sales, PGPASSWORD: '${PASSWORD}', BUG: , JOBS: }
     expose: [8000]
     networks: [default, back]
     volumes: ['./app.cjs:/app.cjs:ro', '${modules}']
@@ -54,9 +54,9 @@ async function testFile(faults: readonly string[], forMs = 400): Promise<string>
   worker:
     image: docker.io/library/${image}
     command: node /worker.cjs
-    environment: { PGHOST: db, CRASH: }
+    environment: { PGHOST: db, PGUSER: shop, PGDATABASE: sales, PGPASSWORD: '${PASSWORD}', CRASH: , JOBS: }
     networks: [default, back]
-    volumes: ['./worker.cjs:/worker.cjs:ro']
+    volumes: ['./worker.cjs:/worker.cjs:ro', '${modules}']
 networks: { back: { internal: true } }
 secrets: { password: { file: password } }`,
   );
@@ -64,10 +64,11 @@ secrets: { password: { file: password } }`,
   expect(output).toContain('the nodes are api, with their data in ');
   const path = join(folder, 'umpire.ts');
   const script = faults.map((fault) => ({ fault, afterMs: 200, forMs }));
+  const choice = faults.length > 0 ? `script: ${JSON.stringify(script)}` : 'atomic: true';
   const text = readFileSync(path, 'utf8')
     .replace(/home: .*/, "order: { method: 'POST', path: (id) => '/' + id },")
     .replace("// 'each order", "'each order")
-    .replace('requests: {', `script: ${JSON.stringify(script)}, settleMs: 1000, requests: {`);
+    .replace('requests: {', `${choice}, settleMs: 1000, requests: {`);
   writeFileSync(path, text);
   return path;
 }
@@ -106,6 +107,17 @@ test('an order that a read-only server refused is lost, and the data of both dat
     .map((entry) => join(entry.parentPath, entry.name))
     .filter((path) => readFileSync(path).includes('sesame'));
   expect(withPassword).toEqual([]);
+  expect(output).not.toContain('sesame');
+});
+
+test('the cases of a default run follow a job from Redis to a worker, and find that it is half done', async () => {
+  // Only db-reset is left for the cases.
+  const without =
+    'kill,worker-kill,db-lose-reply,db-delay,cache-reset,cache-lose-reply,cache-delay';
+  const options = `--concurrency 2 --time-limit 60s --without ${without}`;
+  const { output, run } = await runStack(await testFile([]), options, { ...COMPOSE, JOBS: '1' });
+  expect(run.readResult().sentence).toMatch(/^Not atomic: order is half done/);
+  expect(output).toMatch(/INSERT INTO invoices[\s\S]*never arrives: the connection is reset/);
   expect(output).not.toContain('sesame');
 });
 

@@ -248,13 +248,16 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   return (isTuned ? system.planner?.tune?.(plan) : undefined) ?? plan;
 }
 
-/** Only the links to the services of `uses` show the steps of a request. */
+/** Only the calls to a service whose protocol is known show the steps of a request. */
 function casesOf(
   runnable: Runnable,
   kinds: readonly FaultKind[],
   timeLimitMs: number,
 ): Plan['cases'] {
-  const hasSteps = Object.values(runnable.system.uses ?? {}).some(({ showsCalls }) => showsCalls);
+  const { uses = {}, nodes } = runnable.system;
+  const hasSteps =
+    Object.values(uses).some(({ showsCalls }) => showsCalls) ||
+    (nodes.kind === 'compose' && Boolean(nodes.databases?.size));
   if (!hasSteps || asWorkload(runnable)?.clients?.requests === undefined) return undefined;
   return { limitMs: Math.ceil(CASES_SHARE * timeLimitMs), faults: kinds.map(({ name }) => name) };
 }

@@ -1,7 +1,11 @@
 /** A service of a Compose file whose protocol Umpire speaks. The harness knows no such server, so the command line brings these. */
+import type { Task } from '../../base/task.ts';
 import type { FaultKind } from './fault-kind.ts';
+import type { ReadChunk } from './group.ts';
 import type { QueryResult } from './invariant.ts';
 import type { HostAndPort } from './node-address.ts';
+import type { ListChanges, Queries } from './running-service.ts';
+import type { CallMeaning } from './service-calls.ts';
 
 /** The container of the database in one run. */
 export interface DatabaseContainer {
@@ -20,6 +24,8 @@ export interface DatabaseAccess {
   readonly select?: (at: HostAndPort, sql: string) => Promise<QueryResult>;
   /** See `Queries`. */
   readonly greatestKeyQuery?: string;
+  /** See `Queries`. */
+  readonly followChanges?: (query: Queries['run']) => Task<ListChanges>;
   /** Writes to its files what the server has only in memory. */
   save?(at: HostAndPort): Promise<unknown>;
   /** `paths` of the container are copied into `folder` below `data`, which `openScript` opens. */
@@ -36,5 +42,9 @@ export interface ComposeDatabase {
   faults(name: string): readonly FaultKind[];
   /** It keeps its data in files, so it survives a kill also without a volume. */
   readonly isDurable: boolean;
+  /** Returns the reader of one connection. `fail` gets an error of that reader. */
+  reader(fail: (why: string) => void): ReadChunk;
+  /** See `RunningService`. */
+  readonly meaningOf: (text: string) => CallMeaning;
   accessTo(container: DatabaseContainer): DatabaseAccess;
 }

@@ -25,6 +25,8 @@ export interface Group {
   gather?(limitMs: number): () => void;
   /** A real node loses its power, so it will not close its connections. */
   abandon?(node: number): void;
+  /** Present if its calls pass through the harness only for the observer of the services. */
+  stopFollowing?(): Task;
   /** Ends its servers and links. */
   stop?(): Promise<void>;
 }

@@ -165,6 +165,13 @@ export class UsedServices {
     };
   }
 
+  /** Removes the observer. Real nodes may not show their calls to a later observer. */
+  *endObservation(): Task {
+    this.observer = undefined;
+    for (const group of this.#groups.values())
+      if (group.stopFollowing !== undefined) yield* group.stopFollowing();
+  }
+
   #takesWrite(write: NodeWrite): boolean {
     if (this.#watches.map((watch) => watch(write)).includes(true)) return true;
     for (const listener of this.#listeners) listener(write);

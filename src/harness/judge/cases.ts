@@ -71,8 +71,8 @@ export function checkAtomic(evidence: Evidence): CheckResult {
   if (result.verdict !== 'not-exercised') return result;
   const summary =
     evidence.plan.cases === undefined
-      ? 'it needs the cases of the default run, which --nemesis, a script and a Compose file do not have'
-      : 'no case could be compared. It needs postgres() in `uses`, and requests that can run again on fresh data';
+      ? 'it needs the cases of the default run, which a run with --nemesis, a script or no database does not have'
+      : 'no case could be compared. It needs postgres() in `uses` or its server in the Compose file, connections without TLS, and requests that can run again on fresh data';
   return { ...result, summary };
 }
 

@@ -13,12 +13,15 @@ import { keepsData } from '../../harness/world/container/compose/host-paths.ts';
 import { askText } from '../../harness/world/real/probes.ts';
 import { commandLineOf, databaseKindOf } from './compose-recognition.ts';
 import { databaseFaultRows } from './database-faults.ts';
-import type { CommandsAt, Errors, Login } from './description.ts';
+import { type CommandsAt, type Errors, guardedReaderOf, type Login } from './description.ts';
 import { openScript } from './postgres.ts';
+import { followRows } from './postgres-changes.ts';
+import { postgresMeaningOf, postgresProtocol } from './postgres-protocol.ts';
 import { GREATEST_KEY_SQL, postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
 import { Session } from './postgres-session.ts';
 import { OPEN } from './redis.ts';
+import { redisMeaningOf, redisProtocol } from './redis-protocol.ts';
 import { authOf, redisRefusals } from './redis-refusals.ts';
 
 /** Nodes may serve before their database does, so the first query waits so long for it. */
@@ -84,6 +87,8 @@ function composePostgres(service: ComposeService): ComposeDatabase {
     port: Number(port ?? service.environment?.PGPORT ?? 5432),
     faults: faultsOf(guarded(refusals, requireSuperuserOfPrimary)),
     isDurable: true,
+    reader: (fail) => guardedReaderOf(postgresProtocol, fail),
+    meaningOf: postgresMeaningOf,
     accessTo(container) {
       const select = postgresQueries(() => database);
       let account: { readonly user: string; readonly password: string | undefined } | undefined;
@@ -98,6 +103,7 @@ function composePostgres(service: ComposeService): ComposeDatabase {
       return {
         loginAt: async (at) => ({ ...at, ...(await readAccount()) }),
         greatestKeyQuery: GREATEST_KEY_SQL,
+        followChanges: followRows,
         async select(at, sql) {
           deadlineMs ??= performance.now() + START_MS;
           for (;;) {
@@ -162,6 +168,8 @@ function composeRedis(service: ComposeService): ComposeDatabase {
     port: Number(/--port\s+(\d+)/.exec(commandLineOf(service))?.[1] ?? 6379),
     faults: faultsOf(singleRedisErrors()),
     isDurable: false,
+    reader: (fail) => guardedReaderOf(redisProtocol, fail),
+    meaningOf: redisMeaningOf,
     accessTo: (container) => ({
       async loginAt(at): Promise<Login> {
         const password = await redisSettingOf(container, 'requirepass');

@@ -230,7 +230,7 @@ trap exit HUP INT TERM
 cp -R "$(dirname "$0")/data" "$copy/data"`;
 
 /** A parser runs inside the handlers of a connection, where nothing else would catch its error. */
-function guardedReaderOf(protocol: Protocol, fail: (why: string) => void): ReadChunk {
+export function guardedReaderOf(protocol: Protocol, fail: (why: string) => void): ReadChunk {
   let read: ReadChunk | undefined;
   return (bytes, isRequest) => {
     try {

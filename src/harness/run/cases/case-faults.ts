@@ -36,9 +36,13 @@ export class CaseFaults {
 
   /** The fault of the plan's vocabulary that stands for a fault at a step. The test or `--without` may have excluded it. */
   nameOf(fault: StepFault | 'delay' | 'pause', service: string, node: number): string {
-    if (fault !== 'kill' && fault !== 'pause')
-      return `${service}-${{ error: 'reset', 'lost-reply': 'lose-reply', delay: 'delay' }[fault]}`;
     const { workload, plan } = this.#run;
+    if (fault !== 'kill' && fault !== 'pause') {
+      const name = `${service}-${{ error: 'reset', 'lost-reply': 'lose-reply', delay: 'delay' }[fault]}`;
+      // The faults of a service of a Compose file may have a prefix.
+      const own = workload.system.faults?.filter((kind) => kind.service === service);
+      return own?.find((kind) => kind.name.endsWith(name))?.name ?? name;
+    }
     const process = processOf(workload.system, plan.cluster.nodes, node)?.name;
     return process === undefined ? fault : `${process}-${fault}`;
   }

@@ -99,7 +99,7 @@ export class CaseSearch {
     const { run, requests } = this.#tools;
     yield* this.#checks.flush();
     yield* requests.closeAll();
-    required(run.world.services, 'the services').observer = undefined;
+    yield* required(run.world.services, 'the services').endObservation();
     this.#checks.hasFailed ||= this.#checks.isOver;
   }
 

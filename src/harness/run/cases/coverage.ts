@@ -38,7 +38,10 @@ export class Coverage {
     this.#ran.push(kindOf(planned));
     if (planned.main.do === 'send') {
       const { type, error } = main?.ending ?? {};
-      const outcome = type === 'ok' ? 'it called no service' : `it failed with ${error}`;
+      const outcome =
+        type === 'ok'
+          ? 'Umpire saw no call to a service (it cannot read TLS)'
+          : `it failed with ${error}`;
       this.#obstacles.set(name, whyUnplayable ?? outcome);
     }
     if (!('step' in planned)) return;

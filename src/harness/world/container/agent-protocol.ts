@@ -3,6 +3,7 @@
  * input, and messages come from its standard output.
  */
 
+import type { GateReport } from '../real/call-gates.ts';
 import type { InterceptorTask } from '../real/interceptor.ts';
 import type { KernelClocks } from '../real/probes.ts';
 import type { RelayOrder, RelayReport } from '../real/socket-relay.ts';
@@ -77,6 +78,7 @@ export type AgentMessage =
   | AgentAnswer
   | { readonly heard: string }
   | { readonly relayed: RelayReport }
+  | { readonly gated: GateReport }
   | { readonly isReady: true }
   /** The next piece of a capture, in Base64. */
   | { readonly captured: string };

@@ -251,6 +251,7 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
 function serve(): void {
   hearing.on('message', (message) => say({ heard: message.toString() }));
   relay.onReport = (relayed) => say({ relayed });
+  interceptor.onReport = (gated) => say({ gated });
   const greeter = createServer((socket) => socket.on('error', () => {}).end(GREETING));
   hearing.bind(HEARING_PORT, () => greeter.listen(HEARING_PORT, () => say({ isReady: true })));
   const lines = createInterface({ input: process.stdin });

@@ -1,6 +1,7 @@
 /** The harness's side of one agent: starts its container, asks, and waits for answers. */
 
 import type Docker from 'dockerode';
+import type { GateReport } from '../real/call-gates.ts';
 import { NodeFilter } from '../real/node-filter.ts';
 import type { KernelClocks } from '../real/probes.ts';
 import type { Relay } from '../real/socket-relay.ts';
@@ -127,6 +128,11 @@ export class ContainerAgent {
     this.#conversation.close();
   }
 
+  /** The listener gets the reports of the proxies that follow the calls to this service. */
+  onGateReport(service: string, listener: (report: GateReport) => void): void {
+    this.#conversation.gateListeners.set(service, listener);
+  }
+
   /** The datagrams from other agents that have arrived here. */
   hasHeard(nonce: string): boolean {
     return this.#conversation.heard.has(nonce);
@@ -180,6 +186,7 @@ const HEARD_KEPT = 1000;
 class Conversation {
   readonly ready: Promise<void>;
   readonly heard = new Set<string>();
+  readonly gateListeners = new Map<string, (report: GateReport) => void>();
   onCaptured: (chunk: Uint8Array) => void = () => {};
   readonly relay: Relay = {
     onReport: () => {},
@@ -213,18 +220,22 @@ class Conversation {
   }
 
   read(line: string): void {
+    let message: AgentMessage;
     try {
-      this.#take(JSON.parse(line) as AgentMessage);
+      message = JSON.parse(line) as AgentMessage;
     } catch {
       // An engine writes its own complaints to the same stream.
       this.hear(line);
+      return;
     }
+    this.#take(message);
   }
 
   #take(message: AgentMessage): void {
     if ('isReady' in message) this.#becomeReady();
     else if ('heard' in message) this.#hear(message.heard);
     else if ('relayed' in message) this.relay.onReport(message.relayed);
+    else if ('gated' in message) this.gateListeners.get(message.gated.service)?.(message.gated);
     else if ('captured' in message) this.onCaptured(Buffer.from(message.captured, 'base64'));
     else {
       this.#waiters.get(message.id)?.(message);

@@ -273,7 +273,7 @@ class Run {
         addressOf(index + 1, address, compose?.nodes[index]?.ports ?? ports),
       )
       .map((node) => used?.services.addTo(node) ?? node);
-    if (used !== undefined) this.#project?.watchOthers(used, started, !isForwarded);
+    if (used !== undefined) await this.#project?.watchOthers(used, started, !isForwarded);
     const servers: ServerContainer[] = [];
     for (const [node, agent] of agents) {
       const peers = (await held?.add(node, nodes, agent.relay, '127.0.0.1')) ?? nodes;

@@ -176,12 +176,14 @@ function faultChains(order: FilterOrder, turn: number, surroundings: Surrounding
 
 /**
  * Leads new connections for `active` to their proxies. A proxy of another host's port dials that host at its own port number, which
- * these rules turn into the true one. So it does not meet itself.
+ * these rules turn into the true one. So it does not meet itself. A new connection to one of `heldPorts` loses its first packet, so
+ * its sender tries again a second later.
  */
 export function detourRules(
   all: readonly Detour[],
   active: readonly Detour[],
   { own, harness }: Surroundings,
+  heldPorts: readonly number[],
 ): string {
   const isIncoming = ({ host }: Detour): boolean => own.includes(host);
   const redirect = ({ host, port, proxyPort }: Detour): string =>
@@ -197,6 +199,7 @@ export function detourRules(
       'type nat hook output priority -100',
       ...active.filter((one) => !isIncoming(one)).map(redirect),
       ...all.filter((one) => !isIncoming(one)).map(onward),
+      ...heldPorts.map((port) => `oifname != "lo" tcp dport ${port} drop`),
     ],
   });
 }
@@ -209,6 +212,6 @@ export const BREAK_TRIAL = [
   trafficRules(TRIAL),
   breakRules({ how: 'lose-reply', percent: 50, sides: ['clients', 'peers'] }, 1, TRIAL),
   breakRules({ how: 'half-open', sides: ['clients'] }, 2, TRIAL),
-  detourRules(TRIAL_DETOURS, TRIAL_DETOURS, TRIAL),
+  detourRules(TRIAL_DETOURS, TRIAL_DETOURS, TRIAL, []),
   ...[TRAFFIC_TABLE, BREAKS_TABLE, DETOURS_TABLE].map((table) => `delete table ${table}\n`),
 ].join('');

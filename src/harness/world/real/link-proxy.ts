@@ -43,6 +43,13 @@ export interface Passage {
 /** Follows one connection. A text in the place of a chunk says how the proxy ends it. */
 export type Follower = (direction: Direction, chunk: Buffer | string) => Passage;
 
+/** Takes the place of a follower that runs in another process, and so cannot decide at once. */
+export interface Gate {
+  /** Calls `go` in the order of its own calls. The end of a direction has no chunk. */
+  pass(direction: Direction, chunk: Buffer | undefined, go: (fate: Fate) => void): void;
+  closed(): void;
+}
+
 /** One direction of one connection. */
 interface Pipe {
   readonly source: Socket;
@@ -58,6 +65,7 @@ interface Link {
   target: Socket | undefined;
   pipes: Partial<Record<Direction, Pipe>>;
   readonly follow: Follower | undefined;
+  readonly gate: Gate | undefined;
   readonly tap: ConnectionTap | undefined;
   /** A fault has ended it. Only that end reaches the two sides. */
   isSevered?: true;
@@ -85,6 +93,7 @@ export class LinkProxy {
   #place: [host: string, port: number] = ['', 0];
   readonly #breaks = new Set<Breaks>();
   readonly #follow: ((release: () => void) => Follower) | undefined;
+  readonly #gate: ((release: () => void) => Gate) | undefined;
   readonly #tap: (() => ConnectionTap) | undefined;
 
   /**
@@ -97,6 +106,7 @@ export class LinkProxy {
       readonly announces: boolean;
       readonly tap?: () => ConnectionTap;
       readonly follow?: (release: () => void) => Follower;
+      readonly gate?: ((release: () => void) => Gate) | undefined;
       readonly probeBytes?: Uint8Array | undefined;
       /** Default: loopback. */
       readonly host?: string;
@@ -107,6 +117,7 @@ export class LinkProxy {
     this.#probeBytes = options.probeBytes ?? new Uint8Array();
     this.#tap = options.tap;
     this.#follow = options.follow;
+    this.#gate = options.gate;
     this.#announces = options.announces;
     // Paused until the target answers, so that no byte is read before there is a place for it.
     this.#server = createServer(
@@ -209,8 +220,7 @@ export class LinkProxy {
   }
 
   /** Returns true if a fault has swallowed the chunk, or has ended the connection in its place. */
-  #isTaken(link: Link, pipe: Pipe, chunk: Buffer, passage: Passage | undefined): boolean {
-    const { write, fate } = passage ?? {};
+  #isTaken(link: Link, pipe: Pipe, chunk: Buffer, write: AcknowledgedWrite, fate: Fate): boolean {
     const { text = '' } = write || {};
     const [isReply, nowMs] = [pipe.sink === link.dialler, performance.now()];
     if (link.isSilent) return true;
@@ -274,11 +284,13 @@ export class LinkProxy {
 
   #accept(dialler: Socket): void {
     const tap = this.#tap?.();
-    const follow = this.#follow?.(() => {
+    const release = (): void => {
       link.isHeld = false;
       if (!this.#cut.has('forward')) this.#release(link, link.pipes.forward as Pipe);
-    });
-    const link: Link = { dialler, target: undefined, pipes: {}, follow, tap };
+    };
+    const follow = this.#follow?.(release);
+    const gate = this.#gate?.(release);
+    const link: Link = { dialler, target: undefined, pipes: {}, follow, gate, tap };
     this.#links.add(link);
     dialler.on('error', () => {});
     dialler.on('close', () => this.#forgetWhenOver(link));
@@ -329,12 +341,12 @@ export class LinkProxy {
     const later = (action: () => void, moreMs = 0): void =>
       line.add(this.#delaysMs[direction] + moreMs, action);
     let delayedBytes = 0;
-    source.on('data', (chunk: Buffer) => {
+    const take = (chunk: Buffer, decided?: Fate): void => {
       if (link.isSevered) return reset(source);
       this.#isUsed ||= direction === 'forward' && !chunk.equals(this.#probeBytes);
       link.tap?.bytes(direction, chunk);
       const passage = link.follow?.(direction, chunk);
-      if (this.#isTaken(link, pipe, chunk, passage)) return;
+      if (this.#isTaken(link, pipe, chunk, passage?.write, decided ?? passage?.fate)) return;
       delayedBytes += chunk.length;
       const isFull = delayedBytes >= DELAYED_LIMIT_BYTES;
       if (isFull) source.pause();
@@ -347,6 +359,14 @@ export class LinkProxy {
           this.#forward(link, direction, pipe, piece, isLast ? passage : undefined);
         }, index * PIECE_MS);
       }
+    };
+    source.on('data', (chunk: Buffer) => {
+      if (link.gate === undefined) return take(chunk);
+      source.pause();
+      link.gate.pass(direction, chunk, (fate) => {
+        source.resume();
+        take(chunk, fate);
+      });
     });
     sink.on('drain', () => {
       if (pipe.held.length === 0) source.resume();
@@ -358,8 +378,13 @@ export class LinkProxy {
       const isHeld = direction === 'forward' && link.isHeld === true;
       if (!this.#cut.has(direction) && !isHeld) this.#release(link, pipe);
     };
-    source.on('end', () => later(() => stall({ kind: 'end' })));
-    source.on('error', () => later(() => stall({ kind: 'reset' })));
+    const end = (stalled: Stalled): void => {
+      const go = (): void => later(() => stall(stalled));
+      if (link.gate === undefined) go();
+      else link.gate.pass(direction, undefined, go);
+    };
+    source.on('end', () => end({ kind: 'end' }));
+    source.on('error', () => end({ kind: 'reset' }));
     return pipe;
   }
 
@@ -412,6 +437,7 @@ export class LinkProxy {
       this.#isUsed ||= onlyListens(link);
       this.#links.delete(link);
       link.tap?.closed();
+      link.gate?.closed();
     }
   }
 }

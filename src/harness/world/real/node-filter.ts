@@ -1,6 +1,7 @@
 /** The packet filter and the proxies in the network namespace of one node. They carry out one fault at a time. */
 import { execFile } from 'node:child_process';
 import type { BreakOrder } from '../../interfaces/breaks.ts';
+import type { HostAndPort } from '../../interfaces/node-address.ts';
 import type { ConnectionBreaks } from './bad-links.ts';
 import {
   BREAKS_TABLE,
@@ -14,7 +15,7 @@ import {
   TRAFFIC_TABLE,
   trafficRules,
 } from './filter-rules.ts';
-import type { InterceptorTask } from './interceptor.ts';
+import type { InterceptorTask, ProxyRoute } from './interceptor.ts';
 
 /** Both functions act in the namespace of the node. */
 export interface FilterSite extends Surroundings {
@@ -51,6 +52,14 @@ export class NodeFilter {
   /** The addresses of the services whose links have had a fault. */
   readonly services = new Set<string>();
   readonly #detours: Detour[] = [];
+  /** The detours that the present fault uses. */
+  #active: readonly Detour[] = [];
+  /** By service: the detours through which the harness follows its calls. */
+  readonly #followed = new Map<string, readonly Detour[]>();
+  /** By service: its port, while its addresses are not known. */
+  readonly #expected = new Map<string, number>();
+  /** The proxies try these hosts by themselves, so only a dialled port shows that the node uses them. */
+  readonly #triedHosts = new Set<string>();
   #order: FilterOrder | undefined;
   #turn = 0;
   /** Changes take effect in the order of their calls. */
@@ -68,16 +77,66 @@ export class NodeFilter {
   /** The hosts and ports with which the node has had traffic so far, and its own ports that were dialled, without those of proxies. */
   async destinations(): Promise<readonly Destination[]> {
     const listed = await this.site.run('nft', `list table ${TRAFFIC_TABLE}`);
-    return endpointsIn(listed).filter(
-      ({ host, port }) => !this.#detours.some((one) => one.proxyPort === port && one.host === host),
-    );
+    const isOfProxy = ({ host, port }: Destination): boolean =>
+      port === undefined
+        ? this.#triedHosts.has(host)
+        : this.#detours.some((one) => one.proxyPort === port && one.host === host);
+    return endpointsIn(listed).filter((one) => !isOfProxy(one));
   }
 
   /** Without an order it ends the fault. */
   set(order: FilterOrder | undefined): Promise<void> {
-    const change = this.#changed.then(() => this.#change(order));
-    this.#changed = change.catch(() => undefined);
-    return change;
+    return this.#inTurn(() => this.#change(order));
+  }
+
+  /** New connections to this port wait until `follow`, so that none of them bypasses the proxies. */
+  expect(service: string, port: number): Promise<void> {
+    return this.#inTurn(async () => {
+      this.#expected.set(service, port);
+      await this.site.run('nft', this.#detourRules());
+    });
+  }
+
+  /** Leads new connections with these addresses of a service to proxies that report each chunk. */
+  follow(service: string, targets: readonly HostAndPort[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const detours: Detour[] = [];
+      for (const target of targets) {
+        this.#triedHosts.add(target.host);
+        detours.push(await this.#addDetour(target, []));
+      }
+      await this.site.intercept({ kind: 'follow', service, routes: this.#routesOf(detours) });
+      this.#expected.delete(service);
+      this.#followed.set(service, detours);
+      await this.site.run('nft', this.#detourRules());
+    });
+  }
+
+  /** Open connections stay with their proxies, as they do after a fault. */
+  unfollow(service: string): Promise<void> {
+    return this.#inTurn(async () => {
+      this.#expected.delete(service);
+      if (this.#followed.delete(service)) await this.site.intercept({ kind: 'unfollow', service });
+      await this.site.run('nft', this.#detourRules());
+    });
+  }
+
+  #inTurn(change: () => Promise<void>): Promise<void> {
+    const changed = this.#changed.then(change);
+    this.#changed = changed.catch(() => undefined);
+    return changed;
+  }
+
+  #detourRules(): string {
+    const active = [...this.#active, ...this.#followed.values()].flat();
+    return detourRules(this.#detours, active, this.site, [...this.#expected.values()]);
+  }
+
+  #routesOf(detours: readonly Detour[]): ProxyRoute[] {
+    return detours.map(({ host, port, proxyPort }) => ({
+      proxyPort,
+      to: { host, port: this.site.own.includes(host) ? port : proxyPort },
+    }));
   }
 
   async hasBroken(): Promise<boolean> {
@@ -97,21 +156,18 @@ export class NodeFilter {
     const silenced = wasSilent ? await site.run('nft', `list set ${BREAKS_TABLE} silenced`) : '';
     let rules = breakRules(order, ++this.#turn, site);
     if (proxied !== undefined || hadProxies) {
-      const active = proxied === undefined ? [] : await this.#detoursOf(proxied);
+      this.#active = proxied === undefined ? [] : await this.#detoursOf(proxied);
       const { how, percent = 100, message, delayMs } = proxied ?? {};
       await site.intercept({
         kind: 'set',
-        routes: active.map(({ host, port, proxyPort }) => ({
-          proxyPort,
-          to: { host, port: site.own.includes(host) ? port : proxyPort },
-        })),
+        routes: this.#routesOf(this.#active),
         order:
           how === undefined || how === 'delay'
             ? undefined
             : ({ how, percent, message } as BreakOrder),
         delayMs,
       });
-      rules += detourRules(this.#detours, active, site);
+      rules += this.#detourRules();
     }
     await site.run('nft', rules);
     const ends = endpointsIn(silenced).map(
@@ -130,13 +186,20 @@ export class NodeFilter {
     for (const { host, port } of seen) {
       const isKnown = this.#detours.some((one) => one.host === host && one.port === port);
       if (port === undefined || isKnown || !isCovered(host)) continue;
-      const listening = await this.site.run('ss', '-Htnl');
-      let proxyPort = (this.#detours.at(-1)?.proxyPort ?? FIRST_PROXY_PORT - 1) + 1;
-      while (seen.some((one) => one.port === proxyPort) || listening.includes(`:${proxyPort} `))
-        proxyPort++;
-      this.#detours.push({ host, port, proxyPort });
+      await this.#addDetour({ host, port }, seen);
     }
     return this.#detours.filter(({ host }) => isCovered(host));
+  }
+
+  /** Its proxy takes a port that is not in use, and that none of `seen` has. */
+  async #addDetour({ host, port }: HostAndPort, seen: readonly Destination[]): Promise<Detour> {
+    const listening = await this.site.run('ss', '-Htnl');
+    let proxyPort = (this.#detours.at(-1)?.proxyPort ?? FIRST_PROXY_PORT - 1) + 1;
+    while (seen.some((one) => one.port === proxyPort) || listening.includes(`:${proxyPort} `))
+      proxyPort++;
+    const detour = { host, port, proxyPort };
+    this.#detours.push(detour);
+    return detour;
   }
 }
 

@@ -1,4 +1,5 @@
 // Stores orders in PostgreSQL, and counts them in Redis. With BUG, a server that is read-only gets no order, but the client is not told.
+// With JOBS, each order becomes a job of the worker.
 const { createServer } = require('node:http');
 const Redis = require('ioredis');
 const { Pool } = require('pg');
@@ -11,6 +12,7 @@ async function order(id) {
   await pool.query('INSERT INTO orders VALUES ($1)', [id]).catch((error) => {
     if (!process.env.BUG || error.code !== '25006') throw error;
   });
+  if (process.env.JOBS) await redis.publish('jobs', id);
 }
 
 createServer((request, reply) =>

@@ -6,7 +6,7 @@ if [ ! -e "$PGDATA" ]; then
   echo 'host all all all scram-sha-256' >>"$PGDATA/pg_hba.conf"
   pg_ctl -o "-h '' -k /tmp -F" -w start
   PGPASSWORD=$(cat "$POSTGRES_PASSWORD_FILE") psql -h /tmp -U "$POSTGRES_USER" postgres \
-    -c "CREATE DATABASE $POSTGRES_DB" -c "\\connect $POSTGRES_DB" -c 'CREATE TABLE orders (id INT)'
+    -c "CREATE DATABASE $POSTGRES_DB" -c "\\connect $POSTGRES_DB" -c 'CREATE TABLE orders (id INT); CREATE TABLE invoices (id INT)'
   pg_ctl -w stop
 fi
-exec postgres -h '*' -k /tmp -N 20
+exec postgres -h '*' -k /tmp -N 40

@@ -111,11 +111,11 @@ export class ComposeProject {
   }
 
   /** Adds the services that are no nodes to those of the world. */
-  watchOthers(
+  async watchOthers(
     { services, keptIn, print }: StartedServices,
     agents: readonly ContainerAgent[],
     hasRoute: boolean,
-  ): void {
+  ): Promise<void> {
     const filters = agents.map(({ packetFilter }) => packetFilter);
     const { file, databases } = this.#system;
     for (const [key, info] of this.#containers) {
@@ -137,10 +137,12 @@ export class ComposeProject {
       };
       const mayForget = !keepsData(service, database);
       const group = database
-        ? new DatabaseGroup({ key, database, info, hasRoute, mayForget, keptIn }, options)
+        ? new DatabaseGroup({ key, database, info, hasRoute, mayForget, keptIn, agents }, options)
         : new ComposeGroup(options);
       services.adopt(name, group, group);
       this.#others.push(group);
+      if (group instanceof DatabaseGroup && services.observer !== undefined)
+        await group.calls.start();
     }
   }
 

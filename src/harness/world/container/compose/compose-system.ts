@@ -108,7 +108,7 @@ function withOwnContainers(file: ComposeFile): ComposeFile {
 }
 
 /** True if an IPv4 subnet has this address, or the first address of this other subnet. */
-function contains(subnet: string, other: string): boolean {
+export function contains(subnet: string, other: string): boolean {
   const [[start = '', bits], [address = '']] = [subnet.split('/'), other.split('/')];
   if (!isIPv4(start) || !isIPv4(address)) return false;
   const list = new BlockList();

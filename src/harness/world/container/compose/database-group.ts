@@ -1,4 +1,4 @@
-/** A database of a Compose project. Beside its other faults, it takes commands and queries of the harness, and leaves its data. */
+/** A database of a Compose project. It takes commands and queries of the harness, shows the calls of the nodes, and leaves its data. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,10 +7,12 @@ import { settled, type Task } from '../../../../base/task.ts';
 import { messageOf } from '../../../../base/thrown.ts';
 import type { ComposeDatabase, DatabaseAccess } from '../../../interfaces/compose-database.ts';
 import type { HostAndPort } from '../../../interfaces/node-address.ts';
-import type { Queries, ServiceEnd } from '../../../interfaces/running-service.ts';
+import type { Queries, RunningService, ServiceEnd } from '../../../interfaces/running-service.ts';
 import { keepServiceData, leaveNote } from '../../../support/service-files.ts';
+import type { ContainerAgent } from '../container-agent.ts';
 import { ComposeGroup, type ComposeGroupOptions } from './compose-group.ts';
 import { extract } from './container-files.ts';
+import { FollowedCalls } from './followed-calls.ts';
 
 export interface DatabasePlace {
   readonly key: string;
@@ -22,6 +24,8 @@ export interface DatabasePlace {
   readonly mayForget: boolean;
   /** The data is left below this folder. */
   readonly keptIn: string | undefined;
+  /** Node 1 has the first. */
+  readonly agents: readonly ContainerAgent[];
 }
 
 /** Only the server's own image is sure to have the version that can read the data. That image has no `docker`, so the script goes on there. */
@@ -33,6 +37,8 @@ fi`;
 
 export class DatabaseGroup extends ComposeGroup {
   readonly queries: Queries | undefined;
+  readonly meaningOf: RunningService['meaningOf'];
+  readonly calls: FollowedCalls;
   readonly #place: DatabasePlace;
   readonly #access: DatabaseAccess;
 
@@ -47,8 +53,28 @@ export class DatabaseGroup extends ComposeGroup {
       workingFolder: Config.WorkingDir || '/',
       readFile: (path) => extract(this.container, path, ['-O']),
     });
-    const { select, greatestKeyQuery: greatestKey } = this.#access;
-    this.queries = select && { run: (sql) => this.operate((at) => select(at, sql)), greatestKey };
+    this.queries = this.#queriesOf(this.#access);
+    this.meaningOf = place.database.meaningOf;
+    this.calls = new FollowedCalls({ ...options, ...place, fail: (why) => this.fail(why) });
+  }
+
+  #queriesOf({ select, greatestKeyQuery, followChanges }: DatabaseAccess): Queries | undefined {
+    if (select === undefined) return undefined;
+    const run: Queries['run'] = (sql) => this.operate((at) => select(at, sql));
+    return {
+      run,
+      greatestKey: greatestKeyQuery,
+      followChanges: followChanges && (() => followChanges(run)),
+    };
+  }
+
+  stopFollowing(): Task {
+    return settled(this.calls.stop());
+  }
+
+  override close(): void {
+    super.close();
+    this.calls.close();
   }
 
   operate<T>(run: (at: HostAndPort) => Promise<T>): Task<T> {

@@ -98,6 +98,8 @@ export function projectFile(
       labels,
       cap_add: AGENT_RIGHTS,
       stdin_open: true,
+      // Its output has the traffic with the databases, which no log of the engine may keep.
+      logging: { driver: 'none' },
       ports: [...new Set(Object.values(ports))].map((port) => `127.0.0.1::${port}`),
     };
   }
