@@ -26,6 +26,10 @@ export interface DatabaseAccess {
   readonly greatestKeyQuery?: string;
   /** See `Queries`. */
   readonly followChanges?: (query: Queries['run']) => Task<ListChanges>;
+  /** Returns the reader of one connection. `fail` gets an error of that reader. */
+  reader(fail: (why: string) => void): ReadChunk;
+  /** See `RunningService`. */
+  readonly meaningOf: (text: string) => CallMeaning;
   /** Writes to its files what the server has only in memory. */
   save?(at: HostAndPort): Promise<unknown>;
   /** `paths` of the container are copied into `folder` below `data`, which `openScript` opens. */
@@ -42,9 +46,5 @@ export interface ComposeDatabase {
   faults(name: string): readonly FaultKind[];
   /** It keeps its data in files, so it survives a kill also without a volume. */
   readonly isDurable: boolean;
-  /** Returns the reader of one connection. `fail` gets an error of that reader. */
-  reader(fail: (why: string) => void): ReadChunk;
-  /** See `RunningService`. */
-  readonly meaningOf: (text: string) => CallMeaning;
   accessTo(container: DatabaseContainer): DatabaseAccess;
 }

@@ -87,8 +87,6 @@ function composePostgres(service: ComposeService): ComposeDatabase {
     port: Number(port ?? service.environment?.PGPORT ?? 5432),
     faults: faultsOf(guarded(refusals, requireSuperuserOfPrimary)),
     isDurable: true,
-    reader: (fail) => guardedReaderOf(postgresProtocol, fail),
-    meaningOf: postgresMeaningOf,
     accessTo(container) {
       const select = postgresQueries(() => database);
       let account: { readonly user: string; readonly password: string | undefined } | undefined;
@@ -104,6 +102,8 @@ function composePostgres(service: ComposeService): ComposeDatabase {
         loginAt: async (at) => ({ ...at, ...(await readAccount()) }),
         greatestKeyQuery: GREATEST_KEY_SQL,
         followChanges: followRows,
+        reader: (fail) => guardedReaderOf(postgresProtocol, fail),
+        meaningOf: postgresMeaningOf,
         async select(at, sql) {
           deadlineMs ??= performance.now() + START_MS;
           for (;;) {
@@ -168,14 +168,14 @@ function composeRedis(service: ComposeService): ComposeDatabase {
     port: Number(/--port\s+(\d+)/.exec(commandLineOf(service))?.[1] ?? 6379),
     faults: faultsOf(singleRedisErrors()),
     isDurable: false,
-    reader: (fail) => guardedReaderOf(redisProtocol, fail),
-    meaningOf: redisMeaningOf,
     accessTo: (container) => ({
       async loginAt(at): Promise<Login> {
         const password = await redisSettingOf(container, 'requirepass');
         // An inline command has the quotes of redis.conf.
         return { ...at, password: password && `"${password.replace(/["\\]/g, '\\$&')}"` };
       },
+      reader: (fail) => guardedReaderOf(redisProtocol, fail),
+      meaningOf: redisMeaningOf,
       save: (at) => askRedis(at, 'SAVE'),
       async data() {
         const folder = (await redisSettingOf(container, 'dir')) ?? '.';

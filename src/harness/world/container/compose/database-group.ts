@@ -54,8 +54,14 @@ export class DatabaseGroup extends ComposeGroup {
       readFile: (path) => extract(this.container, path, ['-O']),
     });
     this.queries = this.#queriesOf(this.#access);
-    this.meaningOf = place.database.meaningOf;
-    this.calls = new FollowedCalls({ ...options, ...place, fail: (why) => this.fail(why) });
+    this.meaningOf = this.#access.meaningOf;
+    this.calls = new FollowedCalls({
+      ...options,
+      port: place.database.port,
+      agents: place.agents,
+      reader: () => this.#access.reader((why) => this.fail(why)),
+      fail: (why) => this.fail(why),
+    });
   }
 
   #queriesOf({ select, greatestKeyQuery, followChanges }: DatabaseAccess): Queries | undefined {

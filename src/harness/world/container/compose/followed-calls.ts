@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../../base/thrown.ts';
-import type { ComposeDatabase } from '../../../interfaces/compose-database.ts';
+import type { ReadChunk } from '../../../interfaces/group.ts';
 import type { Fate } from '../../../interfaces/service-calls.ts';
 import type { UsedServices } from '../../../interfaces/used-services.ts';
 import type { GateOrder } from '../../real/call-gates.ts';
@@ -16,11 +16,13 @@ const POLL_MS = 50;
 
 export interface FollowOptions {
   readonly key: string;
-  readonly database: ComposeDatabase;
+  readonly port: number;
   readonly container: Docker.Container;
   readonly services: UsedServices;
   /** Node 1 has the first. */
   readonly agents: readonly ContainerAgent[];
+  /** It is called for each connection. */
+  reader(): ReadChunk;
   fail(why: string): void;
 }
 
@@ -37,9 +39,9 @@ export class FollowedCalls {
 
   /** Call it before the nodes start, because an open connection cannot be led to a proxy. */
   async start(): Promise<void> {
-    const { key, database, services, agents, fail } = this.#options;
+    const { key, port, services, agents, fail } = this.#options;
     try {
-      await Promise.all(agents.map((agent) => agent.packetFilter.expect(key, database.port)));
+      await Promise.all(agents.map((agent) => agent.packetFilter.expect(key, port)));
     } catch (error) {
       services.note(
         `Umpire cannot see the calls to ${key}, because that needs nft: ${messageOf(error)}`,
@@ -67,7 +69,7 @@ export class FollowedCalls {
 
   /** A container gets its addresses when it starts. */
   async #redirect(): Promise<void> {
-    const { key, database, container, agents } = this.#options;
+    const { key, port, container, agents } = this.#options;
     let info = await container.inspect();
     while (!info.State.Running || info.State.Restarting) {
       await sleep(POLL_MS);
@@ -79,14 +81,14 @@ export class FollowedCalls {
       const shared = networks.filter(({ IPAddress, IPPrefixLen }) =>
         addresses.some((own) => contains(`${IPAddress}/${IPPrefixLen}`, own)),
       );
-      const targets = shared.map(({ IPAddress }) => ({ host: IPAddress, port: database.port }));
+      const targets = shared.map(({ IPAddress }) => ({ host: IPAddress, port }));
       return packetFilter.follow(key, targets);
     };
     await Promise.all(agents.map(follow));
   }
 
   #listen(node: number, agent: ContainerAgent): void {
-    const { key: service, database, services, fail } = this.#options;
+    const { key: service, reader, services, fail } = this.#options;
     const connections = new Map<number, Decide>();
     const send = (order: GateOrder): void => {
       agent.packetFilter.site
@@ -94,7 +96,7 @@ export class FollowedCalls {
         .catch((error: unknown) => fail(`the proxy of node ${node} failed: ${messageOf(error)}`));
     };
     const open = (connection: number): Decide => {
-      const read = database.reader(fail);
+      const read = reader();
       const release = (): void => send({ order: 'release', connection });
       const follow = services.follow({ node, service, release });
       return (bytes, isRequest) => follow(read(bytes, isRequest), isRequest);
