@@ -37,6 +37,8 @@ function isCertainlyRead(sql: string): boolean {
 
 const CONTROL =
   /^(begin|start|set|show|reset|rollback|savepoint|release|discard|deallocate|(un)?listen)\b[^;]*;?$|^;?$/i;
+/** The same as `SET`. Some drivers send it on each new connection. */
+const SETTING = /^select (pg_catalog\.)?set_config\([^();]*\);?$/i;
 const COMMIT = /^(commit|end)\b/i;
 const LITERAL = /'(?:[^']|'')*'|(?<![\w"])\$?\d+(?:\.\d+)?/g;
 /** Its length depends on the data. */
@@ -47,7 +49,7 @@ const TABLE = /\b(?:from|join|into|(?<!(?:for|do|key) )update) (?:only )?(?:"?\w
 /** A statement that names no table, such as the call of a function, may touch any data. */
 export function postgresMeaningOf(sql: string): CallMeaning {
   const name = sql.replace(LITERAL, '?').replace(LIST, '?').replace(ROWS, '(?)');
-  if (CONTROL.test(name)) return { name, effect: 'control', data: [] };
+  if (CONTROL.test(name) || SETTING.test(name)) return { name, effect: 'control', data: [] };
   if (COMMIT.test(name)) return { name, effect: 'commit', data: [] };
   const tables = Array.from(name.matchAll(TABLE), ([, table = '']) => table.toLowerCase());
   if (isCertainlyRead(sql)) return { name, effect: 'read', data: tables };

@@ -26,6 +26,8 @@ test.each([
   ['SELECT transfer(1, 2)', 'SELECT transfer(?)', 'write', undefined],
   ['BEGIN; DELETE FROM a', 'BEGIN; DELETE FROM a', 'write', ['a']],
   ['SAVEPOINT s1', 'SAVEPOINT s1', 'control', []],
+  ["SELECT set_config('TimeZone', 'UTC', false)", 'SELECT set_config(?, false)', 'control', []],
+  ["SELECT set_config('a', f(), true)", 'SELECT set_config(?, f(), true)', 'write', undefined],
   ['COMMIT', 'COMMIT', 'commit', []],
 ])('%s is a step', (sql, name, effect, data) => {
   expect(postgresMeaningOf(sql)).toEqual({ name, effect, data });
