@@ -21,7 +21,7 @@ import { CaseFaults } from './case-faults.ts';
 import { alone, Catalogue, firstContact, sendOf } from './catalogue.ts';
 import { Coverage } from './coverage.ts';
 import { Requests } from './requests.ts';
-import { type Scene, sceneOf, signatureOf, stepOf } from './scenes.ts';
+import { broadestFirst, type Scene, sceneOf, signatureOf, stepOf } from './scenes.ts';
 import { type Played, Stage, type Tools, Unplayable } from './stage.ts';
 import { effortMsOf, timingOf } from './timing.ts';
 import { type Trial, tryCase } from './trial.ts';
@@ -119,11 +119,13 @@ export class CaseSearch {
       [...ofScenes(ownCases), ...ofScenes((one) => catalogue.bursts(one))],
       SHARES.own,
     );
+    const postponed = this.#backlog.splice(0);
     const firstScenes = catalogue.scenes.length;
     for (let next = 0; next < catalogue.scenes.length; next++)
       yield* this.#learn(catalogue.sequences(catalogue.scenes[next] as Scene), SHARES.sequences);
     yield* this.#tryAll(
       [
+        ...postponed,
         ...ofScenes(ownCases, firstScenes),
         ...ofScenes((one) => catalogue.pairs(one, false)),
         ...ofScenes((one) => catalogue.bursts(one)),
@@ -236,7 +238,7 @@ export class CaseSearch {
   }
 
   *#tryAll(cases: readonly PlanCase[], share: number): Task {
-    for (const planned of cases) {
+    for (const planned of broadestFirst(cases)) {
       if (this.#hasTime(share)) yield* this.#try(planned);
       else this.#backlog.push(planned);
     }

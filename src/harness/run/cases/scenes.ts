@@ -1,6 +1,6 @@
 /** A scene is a move in one state of the data, with the steps that it takes there. The cases are derived from the scenes. */
 import type { CallMeaning } from '../../interfaces/service-calls.ts';
-import type { Move, Step } from '../../plan/plan-case.ts';
+import type { Move, PlanCase, Step } from '../../plan/plan-case.ts';
 import { hasEmptyReply, keyOf, type SeenCall } from './call-watch.ts';
 import type { Played } from './stage.ts';
 import { nameOfMove } from './story.ts';
@@ -95,3 +95,17 @@ export const areRelated = (one: Scene, other: Scene): boolean =>
   sharesData(one, other) ||
   ((writes(one) || writes(other)) &&
     entitiesOf(one).some((entity) => entitiesOf(other).includes(entity)));
+
+/** The time may end at any case, so the first states come first, and in them the requests take turns. */
+export function broadestFirst(cases: readonly PlanCase[]): PlanCase[] {
+  const counts = new Map<string, number>();
+  const ranked = cases.map((planned) => {
+    const { kind, before, main } = planned;
+    const key = JSON.stringify([kind, before, main, 'other' in planned && planned.other]);
+    const turn = counts.get(key) ?? 0;
+    counts.set(key, turn + 1);
+    return { planned, depth: before.length, turn };
+  });
+  ranked.sort((one, other) => one.depth - other.depth || one.turn - other.turn);
+  return ranked.map(({ planned }) => planned);
+}

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { endOfSpan } from '../../../../../src/harness/run/cases/case-faults.ts';
 import { changesOf, excessOf, Noise } from '../../../../../src/harness/run/cases/outcomes.ts';
+import { broadestFirst } from '../../../../../src/harness/run/cases/scenes.ts';
 import { postgresMeaningOf } from '../../../../../src/systems/services/postgres-protocol.ts';
 import { redisMeaningOf } from '../../../../../src/systems/services/redis-protocol.ts';
 
@@ -74,4 +75,17 @@ test('generated ids and times are noise, but the amount by which a shared counte
   expect(excess(run(3, 503, 12, 2))).toEqual([
     { table: 'counters', action: 'updates counters', cells: ['hits changes by 2'] },
   ]);
+});
+
+test('each pair of requests gets a case before any gets a second one, or one in a later state', () => {
+  const send = (f) => ({ do: 'send', f });
+  const pair = ([main, other, name, ...before]) => ({
+    kind: 'pair',
+    main: send(main),
+    other: send(other),
+    step: { name },
+    before: before.map(send),
+  });
+  const cases = ['ab1c', 'ab1', 'ab2', 'ac1', 'ba1', 'ba2'].map(pair);
+  expect(broadestFirst(cases)).toEqual(['ab1', 'ac1', 'ba1', 'ab2', 'ba2', 'ab1c'].map(pair));
 });
