@@ -116,7 +116,11 @@ export class CaseSearch {
       ...catalogue.pairs(scene, true),
     ];
     yield* this.#tryAll(
-      [...ofScenes(ownCases), ...ofScenes((one) => catalogue.bursts(one))],
+      [
+        ...ofScenes(ownCases),
+        ...ofScenes((one) => catalogue.pairs(one, false)),
+        ...ofScenes((one) => catalogue.bursts(one)),
+      ],
       SHARES.own,
     );
     const postponed = this.#backlog.splice(0);
