@@ -11,6 +11,7 @@ import {
   areRelated,
   conflicts,
   idOfStep,
+  likeliestHolds,
   type Scene,
   type SceneStep,
   sharesData,
@@ -137,11 +138,12 @@ export class Catalogue {
     const matters = (step: SceneStep): boolean =>
       isHidden || step.isCommitted || other.steps.some((theirs) => conflicts(step, theirs));
     let hasNews = false;
-    return scene.steps.filter((step) => {
+    const holds = scene.steps.filter((step) => {
       const isWorthIt = hasNews && step.canWait;
       hasNews = (hasNews && !isWorthIt) || matters(step);
       return isWorthIt;
     });
+    return likeliestHolds(scene.steps, holds);
   }
 
   #variantsOf(scene: Scene, other: Scene): Send[] {

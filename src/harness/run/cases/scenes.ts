@@ -96,16 +96,32 @@ export const areRelated = (one: Scene, other: Scene): boolean =>
   ((writes(one) || writes(other)) &&
     entitiesOf(one).some((entity) => entitiesOf(other).includes(entity)));
 
-/** The time may end at any case, so the first states come first, and in them the requests take turns. */
+/** A request is most exposed when it has read all that a write depends on. So the last hold before each write comes first. */
+export function likeliestHolds(
+  steps: readonly SceneStep[],
+  holds: readonly SceneStep[],
+): SceneStep[] {
+  const starts = holds.map((hold) => steps.indexOf(hold));
+  const first = holds.filter((_, place) =>
+    steps.slice(starts[place], starts[place + 1]).some(({ effect }) => effect === 'write'),
+  );
+  return [...new Set([...first, ...holds])];
+}
+
+/**
+ * The time may end at any case, so the first states come first, and in them the requests take turns. A request has few commits and many
+ * other steps, so the lost replies lead the faults.
+ */
 export function broadestFirst(cases: readonly PlanCase[]): PlanCase[] {
   const counts = new Map<string, number>();
   const ranked = cases.map((planned) => {
     const { kind, before, main } = planned;
-    const key = JSON.stringify([kind, before, main, 'other' in planned && planned.other]);
+    const fault = 'fault' in planned && planned.fault;
+    const key = JSON.stringify([kind, before, main, fault, 'other' in planned && planned.other]);
     const turn = counts.get(key) ?? 0;
     counts.set(key, turn + 1);
-    return { planned, depth: before.length, turn };
+    return { planned, rank: 2 * before.length + Number(fault !== 'lost-reply'), turn };
   });
-  ranked.sort((one, other) => one.depth - other.depth || one.turn - other.turn);
+  ranked.sort((one, other) => one.rank - other.rank || one.turn - other.turn);
   return ranked.map(({ planned }) => planned);
 }
