@@ -9,6 +9,8 @@ export interface Change {
 }
 
 const TIME = /\d{4}-\d\d-\d\d([T ]\d\d:\d\d[\d:.]*(Z|[+-][\d:]+)?)?/g;
+/** The years 2020 to 2039 as a Unix time, in seconds or a finer unit. */
+const UNIX_TIME = /(?<![\w.])(1[6-9]|2[01])\d{8}(\d{3}){0,3}(\.\d+)?(?![\w.])/g;
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
 const DIFFERENCE = ' changes by';
 
@@ -33,13 +35,15 @@ export function changesOf(
     JSON.stringify(value ?? null)
       .replace(TIME, '<time>')
       .replace(UUID, '<uuid>')
+      .replace(UNIX_TIME, (digits) => names.get(digits) ?? '<time>')
       .replace(/\d+/g, (digits) => names.get(digits) ?? digits);
   function differences(before: Cells, after: Cells): [string, string][] {
     return Object.entries(after).flatMap(([column, value]): [string, string][] => {
       const old = before[column];
       if (textOf(old) === textOf(value)) return [];
       const own: [string, string] = [column, textOf(value)];
-      if (typeof old !== 'number' || typeof value !== 'number') return [own];
+      const isTime = [old, value].some((one) => textOf(one) === '<time>');
+      if (typeof old !== 'number' || typeof value !== 'number' || isTime) return [own];
       return [own, [`${column}${DIFFERENCE}`, `${Number((value - old).toPrecision(12))}`]];
     });
   }
