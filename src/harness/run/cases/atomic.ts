@@ -16,6 +16,9 @@ import { type Trial, type TrialHooks, tryCase } from './trial.ts';
 /** All compared cases use ids with this remainder, so that they send equal amounts. No quantity is likely to equal such an id. */
 const REMAINDER = 101_101;
 const CONFIRMATIONS = 2;
+const ROLES: readonly Role[] = ['main', 'other'];
+/** Such a cell tells a reader nothing about a new row. */
+const BLANK_CELL = /=("?<(time|uuid)>"?|""|null)$/;
 const CELLS_SHOWN = 6;
 const LINES_SHOWN = 4;
 
@@ -171,7 +174,7 @@ export class Atomicity {
     );
     const own = noise.linesOf(changesIn(outcome).filter(({ table }) => tables.has(table)));
     const theirs = noise.linesOf(expected);
-    const wrongRoles = (['main', 'other'] as const).filter((role) => {
+    const wrongRoles = ROLES.filter((role) => {
       const type = trial[role]?.ending?.type ?? 'info';
       const hasSucceeded = sample?.trial[role]?.ending?.type === 'ok';
       return type !== 'info' && (type === 'ok') !== hasSucceeded;
@@ -187,7 +190,8 @@ export class Atomicity {
 
   /** Returns the difference from the nearest reference, or undefined if the outcome is allowed. */
   *#judge(outcome: Outcome, samples: number, check: Check): Task<Mismatch | undefined> {
-    const references = this.#referencesOf(outcome.trial.planned);
+    const { trial } = outcome;
+    const references = this.#referencesOf(trial.planned).filter((one) => !omitsSuccess(one, trial));
     for (const reference of references) {
       while (reference.planned !== undefined && reference.samples.length < samples) {
         const sample = yield* this.#observe(reference.planned, function* () {});
@@ -258,6 +262,11 @@ export class Atomicity {
   }
 }
 
+/** A run without a request cannot explain a case in which that request has succeeded. */
+const omitsSuccess = ({ planned }: Reference, trial: Trial): boolean =>
+  planned?.kind === 'serial' &&
+  ROLES.some((role) => trial[role]?.ending?.type === 'ok' && !planned.order.includes(role));
+
 const sizeOf = ({ got, wanted, wrongRoles }: Mismatch): number =>
   got.length + wanted.length + 2.5 * wrongRoles.length;
 
@@ -283,7 +292,9 @@ function describe(trial: Trial, { reference, got, wanted, wrongRoles }: Mismatch
   const linesText = (lines: readonly Line[], others: readonly Line[]): string[] =>
     lines.slice(0, LINES_SHOWN).map(({ action, cells }) => {
       const twin = others.find((other) => other.action === action);
-      const own = cells.filter((cell) => twin?.cells.includes(cell) !== true).slice(0, CELLS_SHOWN);
+      const isTelling = (cell: string): boolean =>
+        twin ? !twin.cells.includes(cell) : action.startsWith('updates') || !BLANK_CELL.test(cell);
+      const own = cells.filter(isTelling).slice(0, CELLS_SHOWN);
       return mayStoreData() && own.length > 0 ? `${action} (${own.join(', ')})` : action;
     });
   const endingOf = (role: Role): string => {
