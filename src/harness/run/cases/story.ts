@@ -1,6 +1,7 @@
 /** Puts a case into words: its title, and its requests side by side. */
 import { shortened } from '../../../base/plain-text.ts';
 import type { CaseRow, CaseStory } from '../../interfaces/cases.ts';
+import type { CreatedEntity } from '../../interfaces/entities.ts';
 import { nodeNameIn } from '../../interfaces/processes.ts';
 import { valueWords } from '../../judge/value-words.ts';
 import type { MessageText } from '../../messages/message-trace.ts';
@@ -10,12 +11,25 @@ import { type Actor, describeSpan, type Happening } from './stage.ts';
 import type { Trial } from './trial.ts';
 
 const STEP_MAX = 70;
+const STATEMENT_MAX = 150;
 const ROWS_MAX = 60;
+/** A longer case shows only the reads that can matter. */
+const ROWS_IN_FULL = 20;
 /** The requests of a burst begin within this time. */
 const BURST_NS = 20e6;
 
+const QUOTED = /'[^']*'|"(\w+)"/g;
+const COLUMNS = /(?<=select |returning |into [\w.]+ \()([\w.]+( as \w+)?, ?){5,}[\w.]+( as \w+)?/gi;
+
+/** A generated statement lists all columns, which would leave no room for its table and its condition. */
+function withoutColumns(text: string): string {
+  if (text.length <= STEP_MAX) return text;
+  return text.replace(QUOTED, (all, name?: string) => name ?? all).replace(COLUMNS, '…');
+}
+
 export function describeStep({ name, nth }: Step): string {
-  const text = name.length > STEP_MAX ? `${name.slice(0, STEP_MAX)}…` : name;
+  const brief = withoutColumns(name);
+  const text = brief.length > STEP_MAX ? `${brief.slice(0, STEP_MAX)}…` : brief;
   return nth > 1 ? `${text} (call ${nth})` : text;
 }
 
@@ -77,7 +91,52 @@ function endingText({ ending, request }: Actor): string {
   if (type !== 'ok') return `${type === 'fail' ? 'refused' : 'outcome unknown'}: ${error}`;
   const result =
     value === undefined || value === request.operation.value ? '' : ` ${valueWords(value)}`;
-  return shortened(`ok${result}`, STEP_MAX);
+  if (result.length < STEP_MAX) return `ok${result}`;
+  const created = ending?.created as CreatedEntity | undefined;
+  return created === undefined ? 'ok' : `ok ${created.kind}=${created.id}`;
+}
+
+/** Rows say nothing without the names of their columns. */
+function callRowOf({ call: { wholeText, request, reply } }: SeenCall): CaseRow {
+  const text = withoutColumns(wholeText);
+  return {
+    text: textOf({ ...request, text: shortened(text, STATEMENT_MAX) }),
+    ...(reply && { reply: /^select …/i.test(text) ? reply.text : textOf(reply) }),
+  };
+}
+
+/** Counts the `asides` of a long case. If that is not enough, it keeps the start, the end, and the rows around the marked one. */
+export function abridged(all: readonly CaseRow[], asides: ReadonlySet<CaseRow>): CaseRow[] {
+  if (all.length <= ROWS_IN_FULL) return [...all];
+  const rows = folded(all, (row) => asides.has(row), 'reads of other tables');
+  if (rows.length <= ROWS_MAX) return rows;
+  const marked = rows.findIndex(({ mark }) => mark !== undefined);
+  const centres = [0, rows.length, ...(marked < 0 ? [] : [marked])];
+  const reach = ROWS_MAX / (marked < 0 ? 2 : 4);
+  const isFar = (_: CaseRow, at: number): boolean =>
+    centres.every((centre) => Math.abs(at - centre) > reach);
+  return folded(rows, isFar, 'more lines');
+}
+
+/** Replaces each run of several left-out rows by its length. */
+function folded(
+  rows: readonly CaseRow[],
+  isLeftOut: (row: CaseRow, at: number) => boolean,
+  what: string,
+): CaseRow[] {
+  const runs: [CaseRow, ...CaseRow[]][] = [];
+  for (const [at, row] of rows.entries()) {
+    const last = runs.at(-1);
+    const goesOn = last && isLeftOut(row, at) && isLeftOut(rows[at - 1] as CaseRow, at - 1);
+    if (goesOn) last.push(row);
+    else runs.push([row]);
+  }
+  return runs.map(([first, ...others]) => {
+    if (others.length === 0) return first;
+    const { column } = first;
+    const isOwn = column !== undefined && others.every((row) => row.column === column);
+    return { ...(isOwn && { column }), text: `… ${others.length + 1} ${what}` };
+  });
 }
 
 /** The calls of a large burst are counted, because they cannot be told apart on one node. */
@@ -127,6 +186,14 @@ export function storyOf(trial: Trial): CaseStory {
       one.is === 'call' && one.seen.meaning.effect !== 'control' ? one.seen.call.line : [],
     ),
   );
+  const written = new Set(
+    stage.happenings
+      .slice(Math.max(0, mainAt))
+      .flatMap((one) =>
+        one.is === 'call' && one.seen.meaning.effect === 'write' ? one.seen.meaning.data : [],
+      ),
+  );
+  const asides = new Set<CaseRow>();
   function rowsOf(happening: Happening, index: number): CaseRow | CaseRow[] {
     if (happening.is === 'note') return { text: happening.text };
     if (!('seen' in happening)) {
@@ -143,20 +210,20 @@ export function storyOf(trial: Trial): CaseStory {
       seen.meaning.effect === 'control' && (!actor || !usedLines.has(seen.call.line));
     if (isAside || isOfPoll) return [];
     const column = columnOf(seen, actor);
-    const { request, reply } = seen.call;
     const mark = happening.is === 'call' ? stage.marks.get(seen) : undefined;
     if (happening.is === 'call' && mark !== undefined && stage.wasReleased(seen))
       return { column, text: '', mark: `${mark} before ${describeStep({ ...seen.step, nth: 1 })}` };
-    return {
+    const { text, ...reply } = callRowOf(seen);
+    const row = {
       column,
-      text: `${hasSeveralWorkers && !actor ? `${nodeOf(seen)}: ` : ''}${textOf(request)}`,
-      ...(reply && { reply: textOf(reply) }),
+      text: `${hasSeveralWorkers && !actor ? `${nodeOf(seen)}: ` : ''}${text}`,
+      ...reply,
       ...(mark && { mark }),
     };
+    const { effect, data } = seen.meaning;
+    const isUnrelated = data?.every((name) => !written.has(name)) && !written.has(undefined);
+    if (effect === 'read' && isUnrelated && !mark) asides.add(row);
+    return row;
   }
-  const all = stage.happenings.flatMap(rowsOf);
-  const omitted = all.length - ROWS_MAX;
-  const rows =
-    omitted <= 1 ? all : all.toSpliced(ROWS_MAX / 2, omitted, { text: `… ${omitted} more lines` });
-  return { title, columns, rows };
+  return { title, columns, rows: abridged(stage.happenings.flatMap(rowsOf), asides) };
 }

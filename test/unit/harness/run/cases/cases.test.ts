@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { endOfSpan } from '../../../../../src/harness/run/cases/case-faults.ts';
 import { changesOf, excessOf, Noise } from '../../../../../src/harness/run/cases/outcomes.ts';
-import { broadestFirst } from '../../../../../src/harness/run/cases/scenes.ts';
+import { broadestFirst, likeliestHolds } from '../../../../../src/harness/run/cases/scenes.ts';
+import { abridged, describeStep } from '../../../../../src/harness/run/cases/story.ts';
 import { postgresMeaningOf } from '../../../../../src/systems/services/postgres-protocol.ts';
 import { redisMeaningOf } from '../../../../../src/systems/services/redis-protocol.ts';
 
@@ -88,4 +89,58 @@ test('each pair of requests gets a case before any gets a second one, or one in 
   });
   const cases = ['ab1c', 'ab1', 'ab2', 'ac1', 'ba1', 'ba2'].map(pair);
   expect(broadestFirst(cases)).toEqual(['ab1', 'ac1', 'ba1', 'ab2', 'ba2', 'ab1c'].map(pair));
+});
+
+test('a lost reply comes before the many errors, which take turns with the kills', () => {
+  const fault = (name) => ({ kind: 'fault', fault: name, main: { f: 'a' }, before: [] });
+  const cases = ['error', 'error', 'lost-reply', 'kill', 'lost-reply'].map(fault);
+  expect(broadestFirst(cases)).toEqual(
+    ['lost-reply', 'lost-reply', 'error', 'kill', 'error'].map(fault),
+  );
+});
+
+test('a request waits first where it has read all that its next write depends on', () => {
+  const steps = [...'rrrrwrr'].map((letter, at) => ({
+    effect: letter === 'w' ? 'write' : 'read',
+    at,
+  }));
+  const holds = [1, 3, 5].map((at) => steps[at]);
+  expect(likeliestHolds(steps, holds).map(({ at }) => at)).toEqual([3, 1, 5]);
+});
+
+test.each([1, 1e3, 1e6])('a time that is stored as a number is ignored, at %d a second', (unit) => {
+  const closed = (seconds) => {
+    const [old, now] = [1_800_000_000 * unit, (1_800_000_000 + seconds) * unit];
+    const before = { updated: old, closed: 0, cents: 3e9 };
+    const after = { updated: now, closed: now, cents: 3e9 + 1 };
+    return new Noise().linesOf(changesOf([{ table: 't', key: '1', before, after }], new Map()));
+  };
+  expect(closed(2)).toEqual(closed(0));
+  expect(closed(2)[0].cells).toContain('cents changes by 1');
+});
+
+const columns = [...'abcdefgh'].map((name) => `"orders"."${name}"`).join(', ');
+
+test.each([
+  [`SELECT ${columns} FROM "orders" WHERE "id" = ?`, 'SELECT … FROM orders WHERE id = ?'],
+  [`INSERT INTO "orders" (${columns}) VALUES ('"a"')`, `INSERT INTO orders (…) VALUES ('"a"')`],
+  ['SELECT "a" FROM "orders"', 'SELECT "a" FROM "orders"'],
+])('the name of a step shows its table: %s', (name, text) => {
+  expect(describeStep({ name, nth: 1 })).toBe(text);
+});
+
+test('a long case keeps its marked step, and counts the reads of other tables', () => {
+  const rows = Array.from({ length: 200 }, (_, at) => ({
+    column: 0,
+    text: `${at}`,
+    ...(at === 100 && { mark: 'waits' }),
+  }));
+  const shown = abridged(rows, new Set(rows.slice(1, 11)));
+  expect(shown.length).toBeLessThan(70);
+  expect(shown).toContain(rows[100]);
+  expect(shown.slice(0, 3).map(({ text }) => text)).toEqual([
+    '0',
+    '… 10 reads of other tables',
+    '11',
+  ]);
 });
