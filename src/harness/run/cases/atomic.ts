@@ -215,7 +215,7 @@ export class Atomicity {
     const isAllowed = (): boolean =>
       references.some((one) => !this.#compare(outcome, one, references));
     const limitMs =
-      calls.idleCalls.length > 0 || run.world.name === 'simulation'
+      run.world.name === 'simulation' || calls.hasTimerWithin(2 * timing.recoveryMs)
         ? timing.recoveryMs
         : timing.patientMs;
     for (let waitedMs = 0; waitedMs < limitMs && !isAllowed();) {

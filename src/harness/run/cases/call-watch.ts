@@ -110,6 +110,12 @@ export class CallWatch implements CallObserver {
     return Array.from(this.#idle.values(), ({ last }) => last);
   }
 
+  /** Work that follows the start of a node looks like a timer at first, but it does not come again. */
+  hasTimerWithin(lengthMs: number): boolean {
+    const sinceNs = this.#world.nowNs() - lengthMs * 1e6;
+    return this.idleCalls.some(({ answeredNs = Infinity }) => answeredNs > sinceNs);
+  }
+
   periodMsOf(step: Step): number {
     return this.#idle.get(keyOf(step))?.periodMs ?? 0;
   }
