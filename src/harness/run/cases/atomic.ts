@@ -8,7 +8,16 @@ import type { ListChanges, RowChange } from '../../interfaces/running-service.ts
 import type { PlanCase, Role } from '../../plan/plan-case.ts';
 import { mayStoreData } from '../../support/service-files.ts';
 import { pauseAfterMs } from '../trial-reads.ts';
-import { type Change, changesOf, excessOf, type Line, merged, Noise, rowOf } from './outcomes.ts';
+import {
+  type Change,
+  changesOf,
+  excessOf,
+  type Line,
+  merged,
+  Noise,
+  rowOf,
+  textsOf,
+} from './outcomes.ts';
 import type { Tools } from './stage.ts';
 import { nameOfMove } from './story.ts';
 import { type Trial, type TrialHooks, tryCase } from './trial.ts';
@@ -17,10 +26,6 @@ import { type Trial, type TrialHooks, tryCase } from './trial.ts';
 const REMAINDER = 101_101;
 const CONFIRMATIONS = 2;
 const ROLES: readonly Role[] = ['main', 'other'];
-/** Such a cell tells a reader nothing about a new row. */
-const BLANK_CELL = /=("?<(time|uuid)>"?|""|null)$/;
-const CELLS_SHOWN = 6;
-const LINES_SHOWN = 4;
 
 interface Outcome {
   readonly trial: Trial;
@@ -289,14 +294,6 @@ function describe(trial: Trial, { reference, got, wanted, wrongRoles }: Mismatch
   const { planned } = trial;
   const tables = [...new Set([...got, ...wanted].map(({ table }) => table))].sort().join(', ');
   const how = planned.kind === 'pair' ? 'races on' : 'is half done in';
-  const linesText = (lines: readonly Line[], others: readonly Line[]): string[] =>
-    lines.slice(0, LINES_SHOWN).map(({ action, cells }) => {
-      const twin = others.find((other) => other.action === action);
-      const isTelling = (cell: string): boolean =>
-        twin ? !twin.cells.includes(cell) : action.startsWith('updates') || !BLANK_CELL.test(cell);
-      const own = cells.filter(isTelling).slice(0, CELLS_SHOWN);
-      return mayStoreData() && own.length > 0 ? `${action} (${own.join(', ')})` : action;
-    });
   const endingOf = (role: Role): string => {
     const { request, ending } = trial[role] as NonNullable<Trial[Role]>;
     const [own, other] =
@@ -307,8 +304,10 @@ function describe(trial: Trial, { reference, got, wanted, wrongRoles }: Mismatch
     name: `${nameOfMove(planned.main)} ${how} ${tables || 'its response'}`,
     causes: causesOf(planned),
     differences: [
-      ...linesText(got, wanted).map((text) => `only this case ${text}`),
-      ...linesText(wanted, got).map((text) => `only the run ${reference.title} ${text}`),
+      ...textsOf(got, wanted, mayStoreData()).map((text) => `only this case ${text}`),
+      ...textsOf(wanted, got, mayStoreData()).map(
+        (text) => `only the run ${reference.title} ${text}`,
+      ),
       ...wrongRoles.map(endingOf),
     ],
   };

@@ -13,6 +13,10 @@ const TIME = /\d{4}-\d\d-\d\d([T ]\d\d:\d\d[\d:.]*(Z|[+-][\d:]+)?)?/g;
 const UNIX_TIME = /(?<![\w.])(1[6-9]|2[01])\d{8}(\d{3}){0,3}(\.\d+)?(?![\w.])/g;
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
 const DIFFERENCE = ' changes by';
+/** Such a cell tells a reader nothing about a new row. */
+const BLANK_CELL = /=("?<(time|uuid)>"?|""|null)$/;
+const CELLS_SHOWN = 6;
+const LINES_SHOWN = 4;
 
 /** Later changes of a row continue its earlier ones. */
 export function merged(changes: readonly RowChange[]): RowChange[] {
@@ -119,5 +123,24 @@ export function excessOf(lines: readonly Line[], others: readonly Line[]): Line[
     const place = left.indexOf(textOf(line));
     if (place >= 0) left.splice(place, 1);
     return place < 0;
+  });
+}
+
+/** Says what `lines` have and `others` lack. */
+export function textsOf(
+  lines: readonly Line[],
+  others: readonly Line[],
+  hasValues: boolean,
+): string[] {
+  return lines.slice(0, LINES_SHOWN).flatMap(({ action, cells }) => {
+    const twin = others.find((other) => other.action === action);
+    const isTelling = (cell: string): boolean =>
+      twin ? !twin.cells.includes(cell) : action.startsWith('updates') || !BLANK_CELL.test(cell);
+    const own = cells.filter(isTelling).slice(0, CELLS_SHOWN);
+    if (own.length === 0) return twin === undefined ? action : [];
+    const shown = hasValues
+      ? own
+      : new Set(own.map((cell) => cell.replace(/(=| changes by ).*/, '')));
+    return `${action} (${[...shown].join(', ')})`;
   });
 }

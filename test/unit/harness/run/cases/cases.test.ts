@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import { endOfSpan } from '../../../../../src/harness/run/cases/case-faults.ts';
-import { changesOf, excessOf, Noise } from '../../../../../src/harness/run/cases/outcomes.ts';
+import {
+  changesOf,
+  excessOf,
+  Noise,
+  textsOf,
+} from '../../../../../src/harness/run/cases/outcomes.ts';
 import { broadestFirst, likeliestHolds } from '../../../../../src/harness/run/cases/scenes.ts';
 import { abridged, describeStep } from '../../../../../src/harness/run/cases/story.ts';
 import { postgresMeaningOf } from '../../../../../src/systems/services/postgres-protocol.ts';
@@ -143,4 +148,12 @@ test('a long case keeps its marked step, and counts the reads of other tables', 
     '… 10 reads of other tables',
     '11',
   ]);
+});
+
+test('a lost update names only the lost column, even where values may not be stored', () => {
+  const update = (...cells) => [{ table: 't', action: 'updates t', cells }];
+  const [got, wanted] = [update('state="off"'), update('name="new"', 'state="off"')];
+  expect(textsOf(got, wanted, true)).toEqual([]);
+  expect(textsOf(wanted, got, true)).toEqual(['updates t (name="new")']);
+  expect(textsOf(wanted, got, false)).toEqual(['updates t (name)']);
 });
