@@ -19,7 +19,7 @@ import {
   textsOf,
 } from './outcomes.ts';
 import type { Tools } from './stage.ts';
-import { nameOfMove } from './story.ts';
+import { nameOfMove, namesOfRoles } from './story.ts';
 import { type Trial, type TrialHooks, tryCase } from './trial.ts';
 
 /** All compared cases use ids with this remainder, so that they send equal amounts. No quantity is likely to equal such an id. */
@@ -51,7 +51,7 @@ interface Mismatch {
 /** Checks the other rules after a trial. */
 type Check = (trial: Trial) => Task;
 
-const NOTHING: Reference = { title: 'if it does not happen', planned: undefined, samples: [] };
+const NOTHING: Reference = { title: 'without the request', planned: undefined, samples: [] };
 
 export const isComparable = (planned: PlanCase): boolean =>
   planned.main.do === 'send' &&
@@ -133,7 +133,7 @@ export class Atomicity {
     if (planned.kind !== 'pair')
       return [reference('without a fault', { kind: 'alone', before, main, after: [] }), NOTHING];
     const { other } = planned;
-    const names = { main: nameOfMove(main), other: other.f };
+    const names = namesOfRoles(planned);
     const inTurn = (order: readonly Role[], isEager = false): Reference =>
       reference(
         `with ${order.length === 1 ? 'only ' : ''}${order.map((role) => names[role]).join(', then ')}`,
@@ -147,7 +147,7 @@ export class Atomicity {
           after: [],
         },
       );
-    const hasBackground = Object.values(names).some(
+    const hasBackground = [names.main, other.f].some(
       (f) => this.#tools.rhythms.get(f)?.hasBackground,
     );
     return [
@@ -295,10 +295,10 @@ function describe(trial: Trial, { reference, got, wanted, wrongRoles }: Mismatch
   const tables = [...new Set([...got, ...wanted].map(({ table }) => table))].sort().join(', ');
   const how = planned.kind === 'pair' ? 'races on' : 'is half done in';
   const endingOf = (role: Role): string => {
-    const { request, ending } = trial[role] as NonNullable<Trial[Role]>;
+    const { ending } = trial[role] as NonNullable<Trial[Role]>;
     const [own, other] =
       ending?.type === 'ok' ? ['succeeds', 'does not'] : ['is refused', 'succeeds'];
-    return `${request.operation.f} ${own}, but ${reference.title} it ${other}`;
+    return `${namesOfRoles(planned)[role]} ${own}, but ${other} in the run ${reference.title}`;
   };
   return {
     name: `${nameOfMove(planned.main)} ${how} ${tables || 'its response'}`,

@@ -5,7 +5,7 @@ import type { CreatedEntity } from '../../interfaces/entities.ts';
 import { nodeNameIn } from '../../interfaces/processes.ts';
 import { valueWords } from '../../judge/value-words.ts';
 import type { MessageText } from '../../messages/message-trace.ts';
-import type { Move, PlanCase, Step } from '../../plan/plan-case.ts';
+import type { Move, PlanCase, Role, Send, Step } from '../../plan/plan-case.ts';
 import { isWork, type SeenCall } from './call-watch.ts';
 import { type Actor, describeSpan, type Happening } from './stage.ts';
 import type { Trial } from './trial.ts';
@@ -37,6 +37,20 @@ export function describeStep({ name, nth }: Step): string {
 export function nameOfMove(move: Move): string {
   if (move.do === 'send') return move.f;
   return move.do === 'restart' ? `the start of node ${move.node}` : 'a timer';
+}
+
+export function namesOfRoles({
+  main,
+  other,
+}: {
+  readonly main: Move;
+  readonly other?: Send;
+}): Record<Role, string> {
+  const name = nameOfMove(main);
+  return {
+    main: name,
+    other: other === undefined || other.f === name ? `the other ${name}` : other.f,
+  };
 }
 
 const FAULT_TITLES = {

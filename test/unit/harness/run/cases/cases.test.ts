@@ -7,7 +7,11 @@ import {
   textsOf,
 } from '../../../../../src/harness/run/cases/outcomes.ts';
 import { broadestFirst, likeliestHolds } from '../../../../../src/harness/run/cases/scenes.ts';
-import { abridged, describeStep } from '../../../../../src/harness/run/cases/story.ts';
+import {
+  abridged,
+  describeStep,
+  namesOfRoles,
+} from '../../../../../src/harness/run/cases/story.ts';
 import { postgresMeaningOf } from '../../../../../src/systems/services/postgres-protocol.ts';
 import { redisMeaningOf } from '../../../../../src/systems/services/redis-protocol.ts';
 
@@ -156,4 +160,10 @@ test('a lost update names only the lost column, even where values may not be sto
   expect(textsOf(got, wanted, true)).toEqual([]);
   expect(textsOf(wanted, got, true)).toEqual(['updates t (name="new")']);
   expect(textsOf(wanted, got, false)).toEqual(['updates t (name)']);
+});
+
+test('two requests of one kind have different names', () => {
+  const main = { do: 'send', f: 'book' };
+  expect(namesOfRoles({ main, other: main })).toEqual({ main: 'book', other: 'the other book' });
+  expect(namesOfRoles({ main, other: { f: 'pay' } }).other).toBe('pay');
 });
