@@ -252,6 +252,8 @@ export class Atomicity {
       const { trial } = outcome;
       if (trial.isReached && planned.kind === 'fault') yield* this.#awaitRecovery(outcome);
       yield* check(trial);
+      // A difference that cannot be repeated is no finding, but the pass has to name it.
+      if (!trial.isReached && round > 0) this.unsteady.add(nameOfMove(planned.main));
       if (!trial.isReached) return { trial };
       const mismatch = yield* this.#judge(outcome, 2 + round, check);
       const isSteady = references.every(({ samples }) => isRepeated(samples));

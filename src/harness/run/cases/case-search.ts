@@ -323,7 +323,7 @@ export class CaseSearch {
     const { compared = 0, unsteady = [] } = this.#atomicity ?? {};
     for (const f of unsteady)
       gaps.push(
-        `\`atomic\` in some cases of ${f}, whose runs use up their data (let a request create it, with \`creates\`)`,
+        `\`atomic\` in some cases of ${f}, whose runs differ from each other (if they use up their data, let a request create it with \`creates\`)`,
       );
     const coverage: CaseCoverage = {
       ...this.#coverage.summary(this.#backlog),

@@ -221,7 +221,12 @@ export class ServerContainer implements RealServer {
   }
 
   resume(done: Done): void {
-    settle(this.#container().unpause(), done);
+    const container = this.#container();
+    // A program that was exiting when the pause came has left nothing to resume.
+    const resumed = container.unpause().catch(async (error: unknown) => {
+      if ((await container.inspect()).State.Paused) throw error;
+    });
+    settle(resumed, done);
   }
 
   setClock(setting: ClockSetting): void {
