@@ -320,17 +320,29 @@ export class CaseSearch {
       !this.#checks.hasBrokenInvariant
     )
       yield* run.waitFor('the cases in which time passes', this.#passTime());
-    const { compared = 0, unsteady = [] } = this.#atomicity ?? {};
-    for (const f of unsteady)
-      gaps.push(
-        `\`atomic\` in some cases of ${f}, whose runs differ from each other (if they use up their data, let a request create it with \`creates\`)`,
-      );
     const coverage: CaseCoverage = {
       ...this.#coverage.summary(this.#backlog),
-      gaps: [...this.#coverage.gaps, ...gaps],
-      compared,
+      gaps: [...this.#coverage.gaps, ...gaps, ...this.#gapsOfAtomic()],
+      compared: this.#atomicity?.compared ?? 0,
     };
     run.note('coverage', coverage);
+  }
+
+  #gapsOfAtomic(): string[] {
+    if (this.#atomicity === undefined) return [];
+    const queries = this.#tools.run.world.services?.queries();
+    const written = this.#catalogue.scenes.flatMap(({ steps }) =>
+      steps.filter(({ isCommitted }) => isCommitted).map(({ step }) => step.service),
+    );
+    const unread = new Set(written.filter((name) => !queries?.get(name)?.followChanges));
+    return [
+      ...Array.from(unread, (name) => `\`atomic\` on the data in ${name}, which it cannot list`),
+      ...Array.from(
+        this.#atomicity.unsteady,
+        (f) =>
+          `\`atomic\` in some cases of ${f}, whose runs differ from each other (if they use up their data, let a request create it with \`creates\`)`,
+      ),
+    ];
   }
 
   *#passTime(): Task {
