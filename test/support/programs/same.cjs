@@ -81,6 +81,10 @@ module.exports = {
     let count = 0;
     const timer = setTimeout(() => (++count < 3 ? timer.refresh() : log(count)), 1);
   },
+  refreshedAfterItsEnd() {
+    const timer = setTimeout(log, 1, 'its argument');
+    setTimeout(() => timer.refresh(), 30);
+  },
   unreferenced: () => log(setInterval(log, 50_000, 'never').unref().hasRef()),
   badCallback: () => attempt(() => process.nextTick(1)),
   abortedSleep: () => timers.setTimeout(50_000, 0, { signal: AbortSignal.timeout(1) }).catch(logCode),

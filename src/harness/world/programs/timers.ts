@@ -115,12 +115,12 @@ class Alarm {
   /** Takes the timer out of Node's lists, but `refresh` can start it again. */
   readonly #retire = (): void => {
     const timer = this.#timer;
-    const { _onTimeout, _idleTimeout } = timer;
+    const { _onTimeout, _timerArgs, _idleTimeout } = timer;
     this.#owner.timers.delete(this);
     this.#owner.cleanups.delete(this.#cancel);
     timer._onTimeout = this.#retire;
     clearTimeout(timer as NodeJS.Timeout);
-    Object.assign(timer, { _onTimeout, _idleTimeout });
+    Object.assign(timer, { _onTimeout, _timerArgs, _idleTimeout });
   };
 }
 
