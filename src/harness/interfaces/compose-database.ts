@@ -1,10 +1,9 @@
 /** A service of a Compose file whose protocol Umpire speaks. The harness knows no such server, so the command line brings these. */
-import type { Task } from '../../base/task.ts';
 import type { FaultKind } from './fault-kind.ts';
 import type { ReadChunk } from './group.ts';
 import type { QueryResult } from './invariant.ts';
 import type { HostAndPort } from './node-address.ts';
-import type { ListChanges, Queries } from './running-service.ts';
+import type { Queries } from './running-service.ts';
 import type { CallMeaning } from './service-calls.ts';
 
 /** The container of the database in one run. */
@@ -25,7 +24,7 @@ export interface DatabaseAccess {
   /** See `Queries`. */
   readonly greatestKeyQuery?: string;
   /** See `Queries`. */
-  readonly followChanges?: (query: Queries['run']) => Task<ListChanges>;
+  readonly followChanges?: Queries['followChanges'];
   /** Returns the reader of one connection. `fail` gets an error of that reader. */
   reader(fail: (why: string) => void): ReadChunk;
   /** See `RunningService`. */

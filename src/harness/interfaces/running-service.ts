@@ -56,7 +56,7 @@ export interface Queries {
   /** This query returns the greatest integer key below 10^9 of any table, or 0. */
   readonly greatestKey?: string | undefined;
   /** Present if the changes of its data can be listed. The returned function lists those since its last call. */
-  readonly followChanges?: (() => Task<ListChanges>) | undefined;
+  readonly followChanges?: ((run: Queries['run']) => Task<ListChanges>) | undefined;
 }
 
 /** `written` has the tables that the nodes have named in their writes. Other tables are read only if they are small. */

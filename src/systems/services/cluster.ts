@@ -6,7 +6,6 @@ import type { Address, Server as GroupServer } from '../../harness/interfaces/gr
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import { idsUpTo } from '../../harness/interfaces/processes.ts';
 import type {
-  Queries,
   Resume,
   RunningService,
   ServerRoles,
@@ -68,14 +67,25 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     password: string | undefined,
     first: readonly Server[],
   ) {
-    const { replication, image, role } = description;
+    const {
+      query,
+      greatestKeyQuery: greatestKey,
+      followChanges,
+      replication,
+      image,
+      role,
+    } = description;
     this.#site = site;
     this.#description = description;
     this.#password = password;
     this.#peers = [...first];
     this.#direct = first[0] as Server;
     this.#elected = new ElectedRoles(site, first, role);
-    this.queries = this.#queriesOf(description);
+    this.queries = query && {
+      run: (text) => this.operate((at) => query(at, text)),
+      greatestKey,
+      followChanges,
+    };
     this.meaningOf = description.meaningOf;
     this.failover =
       replication && image === undefined ? this.#failoverWith(replication) : undefined;
@@ -88,16 +98,6 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     site.onWrite(({ isEmpty }) => {
       if (this.#lost.isCounting && !isEmpty) this.#lost.count++;
     });
-  }
-
-  #queriesOf({ query, greatestKeyQuery, followChanges }: Description): Queries | undefined {
-    if (query === undefined) return undefined;
-    const run: Queries['run'] = (text) => this.operate((at) => query(at, text));
-    return {
-      run,
-      greatestKey: greatestKeyQuery,
-      followChanges: followChanges && (() => followChanges(run)),
-    };
   }
 
   /** Adds the replicas, the pooler and the addresses. */

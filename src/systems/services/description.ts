@@ -2,7 +2,6 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Prng } from '../../base/prng.ts';
-import type { Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Write } from '../../harness/interfaces/breaks.ts';
 import {
@@ -15,7 +14,7 @@ import {
 import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
-import type { ListChanges, Queries } from '../../harness/interfaces/running-service.ts';
+import type { Queries } from '../../harness/interfaces/running-service.ts';
 import type { CallMeaning } from '../../harness/interfaces/service-calls.ts';
 import type { MessageText } from '../../harness/messages/message-trace.ts';
 import { describeMessage } from '../../harness/messages/narrator.ts';
@@ -169,7 +168,7 @@ export interface DatabaseDetails {
   /** See `Queries`. */
   readonly greatestKeyQuery?: string;
   /** See `Queries`. */
-  followChanges?(query: Queries['run']): Task<ListChanges>;
+  readonly followChanges?: Queries['followChanges'];
   /** See `RunningService`. */
   meaningOf?(text: string): CallMeaning;
   /** Makes the password of a real run. */

@@ -90,8 +90,8 @@ export class CaseSearch {
     const atomic = run.workload.checkers.find((checker) => checker.atomic)?.atomic;
     if (atomic === undefined) return;
     const lists = [];
-    for (const { followChanges } of run.world.services?.queries().values() ?? [])
-      if (followChanges !== undefined) lists.push(yield* followChanges());
+    for (const queries of run.world.services?.queries().values() ?? [])
+      if (queries.followChanges) lists.push(yield* queries.followChanges(queries.run));
     if (lists.length > 0) this.#atomicity = new Atomicity(this.#tools, lists, atomic.accepted);
   }
 

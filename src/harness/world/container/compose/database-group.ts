@@ -53,7 +53,12 @@ export class DatabaseGroup extends ComposeGroup {
       workingFolder: Config.WorkingDir || '/',
       readFile: (path) => extract(this.container, path, ['-O']),
     });
-    this.queries = this.#queriesOf(this.#access);
+    const { select, greatestKeyQuery: greatestKey, followChanges } = this.#access;
+    this.queries = select && {
+      run: (sql) => this.operate((at) => select(at, sql)),
+      greatestKey,
+      followChanges,
+    };
     this.meaningOf = this.#access.meaningOf;
     this.calls = new FollowedCalls({
       ...options,
@@ -62,16 +67,6 @@ export class DatabaseGroup extends ComposeGroup {
       reader: () => this.#access.reader((why) => this.fail(why)),
       fail: (why) => this.fail(why),
     });
-  }
-
-  #queriesOf({ select, greatestKeyQuery, followChanges }: DatabaseAccess): Queries | undefined {
-    if (select === undefined) return undefined;
-    const run: Queries['run'] = (sql) => this.operate((at) => select(at, sql));
-    return {
-      run,
-      greatestKey: greatestKeyQuery,
-      followChanges: followChanges && (() => followChanges(run)),
-    };
   }
 
   stopFollowing(): Task {
