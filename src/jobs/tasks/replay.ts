@@ -182,13 +182,16 @@ async function replayOnRealServers(
     : [];
   const shown = runs.find(({ result }) => result.verdict === worst) as FinishedRun;
   const summary = summarizeRun(directory, shown, context, argumentsFor);
-  const isGreen = summary.exitCode === ExitCode.pass;
-  const sentence = isGreen && earlier !== undefined ? unjudgedFinding(earlier, results) : undefined;
   const verdict = 'not-exercised';
+  const isUnexercised = summary.exitCode === ExitCode[verdict];
+  const hasNoFinding = isUnexercised || summary.exitCode === ExitCode.pass;
+  const sentence = hasNoFinding && earlier ? unjudgedFinding(earlier, results) : undefined;
+  // Another try could reach a goal that this one has missed, but it could not test the violation either.
+  const missed = isUnexercised && sentence !== undefined ? [summary.sentence] : [];
   return {
     ...summary,
     ...(sentence === undefined ? {} : { verdict, sentence, exitCode: ExitCode[verdict] }),
-    reasons: [words, ...more, ...summary.reasons],
+    reasons: [words, ...more, ...missed, ...summary.reasons],
     counts: { ...summary.counts, replays: runs.length, violations },
   };
 }
