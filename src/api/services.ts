@@ -11,10 +11,11 @@ export type {
   ProtocolListener,
   ServerAddress,
 } from '../systems/services/description.ts';
+export type { MigrateOptions } from '../systems/services/migration.ts';
+export type { Migration } from '../systems/services/migration-result.ts';
 export type { MigrationTarget } from '../systems/services/migration-run.ts';
 export type { PoolerOption } from '../systems/services/pgbouncer.ts';
 export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
-export type { Migration } from '../systems/services/postgres-migration.ts';
 export { type RedisOptions, redis } from '../systems/services/redis.ts';
 export {
   type CommonServiceOptions,

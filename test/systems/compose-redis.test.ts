@@ -7,10 +7,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { prngStream } from '../../src/base/prng.ts';
 import { askText } from '../../src/harness/world/real/probes.ts';
-import {
-  composeDatabaseOf,
-  singleRedisErrors,
-} from '../../src/systems/services/compose-databases.ts';
+import { composeDatabaseOf } from '../../src/systems/services/compose-databases.ts';
+import { singleRedisErrors } from '../../src/systems/services/compose-redis.ts';
 import { newFolder } from '../support/stacks/run.ts';
 
 const host = '127.0.0.1';

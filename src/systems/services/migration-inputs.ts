@@ -25,13 +25,17 @@ function* readsBelow(path: string, seen: Set<string>): Generator<Read> {
 }
 
 /** For `migrateInputs`. Throws if a path does not exist, because a misspelled input would never renew the result. */
-export function listedStates(folder: string, inputs: readonly string[]): ReadState[] {
+export function listedStates(
+  folder: string,
+  inputs: readonly string[],
+  caller: string,
+): ReadState[] {
   const paths = inputs.map((input) => resolve(folder, input));
   const missing = paths.find((path) => !existsSync(path));
   if (missing !== undefined) {
     throw new HarnessError(
       'definition-invalid',
-      `\`migrateInputs\` of postgres() has ${missing}, which does not exist.`,
+      `\`migrateInputs\` of ${caller} has ${missing}, which does not exist.`,
       'List files and folders, relative to the test file.',
     );
   }

@@ -10,12 +10,11 @@ import type { ProgramStart, Sandbox } from '../../harness/interfaces/sandbox.ts'
 import { Watchdog } from '../../harness/support/watchdog.ts';
 import { stepperTools } from '../../harness/world/stepped/stepper-tools.ts';
 import { Cluster } from './cluster.ts';
-import { type Description, urlOf } from './description.ts';
+import { type Description, type Login, urlOf } from './description.ts';
 import { startLoneServices } from './lone-services.ts';
 import { traced } from './observed-reads.ts';
-import { dumpOf } from './postgres-dump.ts';
 
-/** The temporary server on which `migrate` runs. User and database are `postgres`. */
+/** The temporary server on which `migrate` runs. `url` also names its user and its database. */
 export interface MigrationTarget {
   readonly url: string;
   readonly host: string;
@@ -23,9 +22,22 @@ export interface MigrationTarget {
   readonly password: string;
 }
 
+/** What one kind of database contributes to `migrate`. */
+export interface Migrator {
+  /** The function that has the option, such as `postgres()`. */
+  readonly caller: string;
+  /** The environment variables of the database's own tools. A command gets them beside the service's `variable`. */
+  variablesOf(target: MigrationTarget): Readonly<Record<string, string>>;
+  /** Resolves with everything that the server stores, or with undefined if the migration has created nothing. */
+  dump(at: Login): Promise<string | undefined>;
+  /** Loads a dump into an empty server. The message of an error continues the words "the dump failed". */
+  load(at: Login, dump: string): Promise<unknown>;
+}
+
 export interface MigrationRun {
   /** That of an empty server. */
   readonly description: Description;
+  readonly migrator: Migrator;
   readonly sandbox: Sandbox;
   /** An empty temporary folder. */
   readonly folder: string;
@@ -38,7 +50,6 @@ export interface MigrationRun {
 
 export const TRACES = { command: 'command', server: 'server' } as const;
 const OUTPUT_CHARACTERS = 4000;
-const HAS_EFFECT = /^CREATE (?!ROLE postgres;)/m;
 const INTERRUPTS = ['SIGINT', 'SIGTERM'] as const;
 
 async function runCommand({ command, cwd, env }: ProgramStart): Promise<void> {
@@ -72,7 +83,7 @@ async function runCommand({ command, cwd, env }: ProgramStart): Promise<void> {
 
 /** Resolves with the dump. */
 export async function runMigration(migration: MigrationRun): Promise<string> {
-  const { description, sandbox, folder, isSimulated, isObserved } = migration;
+  const { description, migrator, sandbox, folder, isSimulated, isObserved } = migration;
   // See fixed-clock.c.
   const turns = join(folder, 'turns');
   const resetClock = (): void => writeFileSync(turns, new Uint8Array(8), { flag: 'r+' });
@@ -113,9 +124,11 @@ export async function runMigration(migration: MigrationRun): Promise<string> {
     const own = migration.startOf({ url: urlOf(description, server), host, port, password });
     resetClock();
     await runCommand(sandbox.enclose({ ...own, command: wrapped(TRACES.command, own.command) }));
-    const dump = await dumpOf(server);
-    if (HAS_EFFECT.test(dump)) return dump;
-    throw new Error('It created nothing. It has to use the server of DATABASE_URL or `url`.');
+    const dump = await migrator.dump(server);
+    if (dump !== undefined) return dump;
+    throw new Error(
+      `It created nothing. It has to use the server of ${description.variable} or \`url\`.`,
+    );
   } finally {
     await services.stop();
     for (const { state, text } of services.ends())

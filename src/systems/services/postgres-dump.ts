@@ -1,5 +1,7 @@
 /** Dumps all databases and roles of a real PostgreSQL server as a script for `runScript`. */
 import type { Login } from './description.ts';
+import type { Migrator } from './migration-run.ts';
+import { runScript } from './postgres-script.ts';
 import { Session, textOf } from './postgres-session.ts';
 
 /** In Base64, so much fits into the part of a row that a session reads. */
@@ -27,6 +29,7 @@ const UNDUMPED = [
       pg_read_binary_file(name), name)
     FROM (VALUES ('postgresql.auto.conf')) file (name) WHERE pg_read_file(name) ~ '(?n)^[^#]'`,
 ];
+const HAS_EFFECT = /^CREATE (?!ROLE postgres;)/m;
 const OWN_ADDRESS =
   "SELECT format('export PGHOST=%s PGPORT=%s', host(inet_server_addr()), inet_server_port())";
 
@@ -37,7 +40,7 @@ function withoutRandomParts(dump: string): string {
     .replace(/^\\(un)?restrict \w+\n/gm, '');
 }
 
-export async function dumpOf(at: Login): Promise<string> {
+async function dumpOf(at: Login): Promise<string | undefined> {
   const session = new Session(at);
   const ask = async (sql: string): Promise<string> => {
     const error = await session.query(sql);
@@ -60,8 +63,22 @@ export async function dumpOf(at: Login): Promise<string> {
     }
     for (const sql of UNDUMPED)
       pieces.push(Buffer.from(`${await ask(`SELECT coalesce((${sql}), '')`)}\n`));
-    return withoutRandomParts(Buffer.concat(pieces).toString());
+    const dump = withoutRandomParts(Buffer.concat(pieces).toString());
+    return HAS_EFFECT.test(dump) ? dump : undefined;
   } finally {
     session.close();
   }
 }
+
+export const postgresMigrator: Migrator = {
+  caller: 'postgres()',
+  variablesOf: ({ host, port, password }) => ({
+    PGHOST: host,
+    PGPORT: `${port}`,
+    PGUSER: 'postgres',
+    PGPASSWORD: password,
+    PGDATABASE: 'postgres',
+  }),
+  dump: dumpOf,
+  load: runScript,
+};

@@ -1,11 +1,9 @@
 /** PostgreSQL as a service that an application under test uses. */
 
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import type { ServiceFault } from '../../harness/define/checked-names.ts';
 import { type Orphan, PRELOAD } from '../../harness/interfaces/group.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
-import { checkOptionsBy, type Rule } from '../../harness/support/arguments.ts';
+import { checkOptionsBy } from '../../harness/support/arguments.ts';
 import { installAdvice } from '../../harness/support/install-advice.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
@@ -20,9 +18,10 @@ import {
   randomPassword,
   type ServerOptions,
 } from './description.ts';
+import { MigratedData, type MigrateOptions, migrateRules } from './migration.ts';
 import { POOLER, type PoolerOption, pgbouncer, pooledOrphanNoteOf } from './pgbouncer.ts';
 import { followRows } from './postgres-changes.ts';
-import { type Migration, migratedDump } from './postgres-migration.ts';
+import { postgresMigrator } from './postgres-dump.ts';
 import { postgresMeaningOf, postgresProtocol } from './postgres-protocol.ts';
 import { GREATEST_KEY_SQL, postgresQueries } from './postgres-queries.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
@@ -45,17 +44,7 @@ import {
 } from './service.ts';
 
 /** The options of `postgres`. */
-export interface PostgresOptions extends CommonServiceOptions {
-  /**
-   * Your project's migrations: a command that reads `DATABASE_URL`, or an async function. Umpire runs them on a temporary server, and
-   * starts each run from the resulting database. The result is reused until something that the migration has read changes.
-   */
-  readonly migrate?: Migration;
-  /**
-   * The files and folders on which the result of `migrate` depends, relative to the test file. Umpire then reuses the result until one of
-   * them changes, also where it cannot observe the migration. Default: Umpire observes what the migration reads.
-   */
-  readonly migrateInputs?: readonly string[];
+export interface PostgresOptions extends CommonServiceOptions, MigrateOptions {
   /** SQL that runs once, after `migrate` and before the nodes start. It can be a plain-text dump from `pg_dump`. */
   readonly schema?: string;
   /**
@@ -71,15 +60,6 @@ export interface PostgresOptions extends CommonServiceOptions {
   /** Settings for `postgresql.conf`, such as `{ max_connections: 200 }`. */
   readonly settings?: Readonly<Record<string, string | number>>;
 }
-
-const MIGRATION: Rule = [
-  'a line of shell, a list of strings or a function',
-  (value) => {
-    const words = [value].flat();
-    const isCommand = Boolean(words[0]) && words.every((word) => typeof word === 'string');
-    return isCommand || typeof value === 'function';
-  },
-];
 
 /** Where installations lie that are not in the PATH: conda, Homebrew, Red Hat and Debian. A later folder wins, and so does a later version. */
 const USUAL_FOLDERS = [
@@ -117,14 +97,6 @@ const sharePassword = (password: string): string => `DO $$ DECLARE name name; BE
     EXECUTE format('ALTER ROLE %I PASSWORD %L', name, '${password}');
   END LOOP;
 END $$`;
-
-async function loadMigrated(at: Login, dump: string | undefined): Promise<void> {
-  if (dump === undefined)
-    throw new Error('`migrate` runs only for `uses` of a test file. In a script, give a `schema`');
-  await runScript(at, dump).catch((cause: Error) => {
-    throw new Error(`the dump of its \`migrate\` failed ${cause.message}`, { cause });
-  });
-}
 
 const askKeepAliveMs = (at: Login, database: string): Promise<number> =>
   inSession(at, database, async (session) => {
@@ -215,16 +187,12 @@ export function postgres(
 ): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('postgres', options, {
     ...DATABASE_RULES,
-    migrate: MIGRATION,
-    migrateInputs: [
-      'a list of paths, beside `migrate`',
-      (value) => options.migrate !== undefined && Array.isArray(value) && value.every(TEXT[1]),
-    ],
+    ...migrateRules(options),
     schema: TEXT,
     pooler: POOLER,
     settings: SETTINGS,
   });
-  const { image, migrate, schema = '', settings = {}, replicas = 0, pooler } = options;
+  const { image, schema = '', settings = {}, replicas = 0, pooler } = options;
   const hasReplicas = replicas > 0;
   const mayReplicate = image === undefined;
   const all = {
@@ -234,7 +202,7 @@ export function postgres(
   };
   const flags = Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   let database = 'postgres';
-  let migrated: { readonly dump: string; readonly version: string } | undefined;
+  const migrated = new MigratedData(options, postgresMigrator);
   const { stall, ...refusals } = postgresRefusals(() => database);
   const queriesOf = new WeakMap<Login, ReturnType<typeof postgresQueries>>();
   const details: DatabaseDetails = {
@@ -253,7 +221,7 @@ export function postgres(
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
       installScript: installScript(mayReplicate),
       stopSignal: 'SIGINT',
-      dataVersion: () => migrated?.version,
+      dataVersion: () => migrated.version,
     },
   };
   const empty: ServerOptions = {
@@ -292,7 +260,7 @@ export function postgres(
       ...(!(hasReplicas && 'synchronous_standby_names' in settings) && { stall }),
     } as Record<ServiceFault, CommandsAt>,
     async setup(at: Login) {
-      if (migrate !== undefined) await loadMigrated(at, migrated?.dump);
+      await migrated.load(at);
       database = await runScript(at, schema).catch((cause: Error) => {
         throw new Error(`its \`schema\` failed ${cause.message}`, { cause });
       });
@@ -301,20 +269,5 @@ export function postgres(
       await runScript(at, 'CHECKPOINT');
     },
   });
-  if (migrate === undefined) return described;
-  return {
-    ...described,
-    async prepare(place, known) {
-      const description = { ...empty, ...details, image };
-      const task = { migration: migrate, inputs: options.migrateInputs, place, description };
-      const path = known ?? (await migratedDump(task));
-      const dump = readFileSync(path, 'utf8');
-      const digest = createHash('sha256').update(dump).digest('hex');
-      migrated = { dump, version: `migrated data ${digest.slice(0, 12)}` };
-      return path;
-    },
-    async runOwnCode(target) {
-      if (typeof migrate === 'function') await migrate(JSON.parse(target));
-    },
-  };
+  return migrated.addTo(described, { ...empty, ...details, image });
 }

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import process from 'node:process';
+import { required } from '../../base/assert.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { TRANSLATIONS } from '../../build/typescript-sources.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
@@ -16,7 +17,7 @@ import { blockedNote, openNote } from '../../harness/world/shared/network-notes.
 import type { Description } from './description.ts';
 import { cachedResult, cacheResult, type MigrationResult } from './migration-cache.ts';
 import { listedStates, observedStates } from './migration-inputs.ts';
-import { type MigrationTarget, runMigration } from './migration-run.ts';
+import { type MigrationTarget, type Migrator, runMigration } from './migration-run.ts';
 import { canObserve } from './observed-reads.ts';
 
 /** A line of shell, a program with its arguments, or an async function. */
@@ -29,6 +30,7 @@ export interface MigrationTask {
   readonly place: PreparationPlace;
   /** That of an empty server. */
   readonly description: Description;
+  readonly migrator: Migrator;
 }
 
 /** The real time is an input too. A migration may create this month's partition, or a token that expires. */
@@ -44,14 +46,16 @@ const WITHOUT_LEFTOVERS = {
   npm_config_update_notifier: 'false',
 };
 
-function startOf({ migration, place }: MigrationTask, target: MigrationTarget): ProgramStart {
+function startOf(task: MigrationTask, target: MigrationTarget): ProgramStart {
+  const { migration, place, description, migrator } = task;
   if (typeof migration === 'function') {
     const own = Object.entries(process.env).filter(([name]) => !OWN_VARIABLE.test(name));
     const command = place.ownCodeCommand(JSON.stringify(target));
     return { command, cwd: process.cwd(), env: Object.fromEntries(own) };
   }
-  const { url, host, port, password } = target;
-  const { DATABASE_URL: nodeUrl = '', ...ofNode } = place.variablesWith({
+  const { url, host, port } = target;
+  const variable = required(description.variable, 'the variable of a database');
+  const { [variable]: nodeUrl = '', ...ofNode } = place.variablesWith({
     ...target,
     readUrl: url,
   });
@@ -63,12 +67,8 @@ function startOf({ migration, place }: MigrationTask, target: MigrationTarget): 
       ...inheritedVariables(),
       ...ofNode,
       // The nodes may have another form of this URL, or the URL of another server.
-      DATABASE_URL: nodeUrl.includes(`${host}:${port}`) ? nodeUrl : url,
-      PGHOST: host,
-      PGPORT: `${port}`,
-      PGUSER: 'postgres',
-      PGPASSWORD: password,
-      PGDATABASE: 'postgres',
+      [variable]: nodeUrl.includes(`${host}:${port}`) ? nodeUrl : url,
+      ...migrator.variablesOf(target),
     },
   };
 }
@@ -123,10 +123,10 @@ function restore({ files }: MigrationResult, sandbox: PreparationSandbox): void 
 
 const warn = (text: string): void => void process.stderr.write(`Warning: \`migrate\`: ${text}.\n`);
 
-const failure = (...why: readonly string[]): HarnessError =>
+const failure = ({ caller }: Migrator, ...why: readonly string[]): HarnessError =>
   new HarnessError(
     'migration-failed',
-    '`migrate` of postgres() failed.',
+    `\`migrate\` of ${caller} failed.`,
     'Correct it, and run the command again.',
     why.join('\n'),
   );
@@ -136,7 +136,7 @@ async function migrate(
   sandbox: PreparationSandbox,
   folder: string,
 ): Promise<string> {
-  const { inputs, place, description } = task;
+  const { inputs, place, description, migrator } = task;
   const { isSimulated } = place;
   const key = keyOf(task, sandbox);
   // After another migration, the private project differs from the files whose state is compared.
@@ -157,9 +157,10 @@ async function migrate(
     return blocked.length === 0 ? notes : [...notes, blockedNote(blocked)];
   };
   const startMs = Date.now();
-  const listed = inputs && listedStates(place.folder, inputs);
+  const listed = inputs && listedStates(place.folder, inputs, migrator.caller);
   const dump = await runMigration({
     description,
+    migrator,
     sandbox,
     folder,
     isSimulated,
@@ -167,11 +168,11 @@ async function migrate(
     startOf: (target) => startOf(task, target),
     noteNetwork: (text) => notes.push(text),
   }).catch(async (error: unknown) => {
-    // A tool that ignores DATABASE_URL may have created a SQLite file instead.
+    // A tool that ignores the URL may have created a SQLite file instead.
     const written = (await sandbox.changes()).paths.slice(0, MOST_NAMED_FILES).join(', ');
     const files =
       written === '' ? [] : [`In its private copy of the project, it wrote ${written}.`];
-    throw failure(messageOf(error), ...files, ...(await takeNotes()));
+    throw failure(migrator, messageOf(error), ...files, ...(await takeNotes()));
   });
   const taken = await takeNotes();
   for (const note of taken) warn(note);
@@ -192,7 +193,7 @@ async function migrate(
 export async function migratedDump(task: MigrationTask): Promise<string> {
   const sandbox = await task.place.sandbox();
   const folder = makeTemporaryFolder('migration-');
-  const path = join(folder, 'dump.sql');
+  const path = join(folder, 'dump');
   writeFileSync(path, await migrate(task, sandbox, folder), { mode: 0o600 });
   return path;
 }
