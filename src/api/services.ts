@@ -2,6 +2,7 @@
 
 export type { ServiceFault } from '../harness/define/checked-names.ts';
 export type { QueryResult } from '../harness/interfaces/invariant.ts';
+export type { Connection } from '../harness/interfaces/running-service.ts';
 export { readLine } from '../harness/messages/wire-tap/stream-parser.ts';
 export type { ServiceAccess } from '../systems/services/access.ts';
 export type { SimulatedServer } from '../systems/services/controls.ts';
@@ -17,6 +18,7 @@ export type { MigrationTarget } from '../systems/services/migration-run.ts';
 export type { PoolerOption } from '../systems/services/pgbouncer.ts';
 export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
 export { type RedisOptions, redis } from '../systems/services/redis.ts';
+export type { RedisClient, RedisReply } from '../systems/services/redis-client.ts';
 export {
   type CommonServiceOptions,
   type ServiceOptions,

@@ -178,7 +178,7 @@ export interface WorkloadDefinition<
    */
   readonly check?: Check | readonly Check[];
   /**
-   * SQL queries that check the data in PostgreSQL, each under a name that states the rule. A workload needs `check`, `invariants` or `atomic`.
+   * Queries that check the data of the services, each under a name that states the rule. A workload needs `check`, `invariants` or `atomic`.
    */
   readonly invariants?: Readonly<Record<string, InvariantDefinition>>;
   /**

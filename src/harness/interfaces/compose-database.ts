@@ -3,7 +3,7 @@ import type { FaultKind } from './fault-kind.ts';
 import type { ReadChunk } from './group.ts';
 import type { QueryResult } from './invariant.ts';
 import type { HostAndPort } from './node-address.ts';
-import type { Queries } from './running-service.ts';
+import type { Queries, RunningService } from './running-service.ts';
 import type { CallMeaning } from './service-calls.ts';
 
 /** The container of the database in one run. */
@@ -21,6 +21,10 @@ export interface DatabaseAccess {
   loginAt(at: HostAndPort): Promise<HostAndPort>;
   /** Present if the server takes SQL. */
   readonly select?: (at: HostAndPort, sql: string) => Promise<QueryResult>;
+  /** See `RunningService`. Default: a client for `select`. */
+  readonly connect?: RunningService['connect'];
+  /** See `RunningService`. */
+  readonly queryObject?: RunningService['queryObject'];
   /** See `Queries`. */
   readonly greatestKeyQuery?: string;
   /** See `Queries`. */

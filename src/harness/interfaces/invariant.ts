@@ -7,7 +7,26 @@ export type Row = readonly string[];
 export interface QueryResult {
   readonly columns: Row;
   readonly rows: readonly Row[];
+  /** @internal Present if each row stands for an event. It has the time of each row in the run. */
+  readonly timesNs?: readonly number[];
 }
+
+/** Gets a direct connection to each service, by its name in `uses`. Each element of its result is a row. */
+// oxlint-disable-next-line typescript/no-explicit-any -- Each service has a client of its own type.
+export type QueryFunction = (services: any) => readonly unknown[] | Promise<readonly unknown[]>;
+
+/** A text for the service's `query`, a function, or an object that the service understands. */
+export type Query = string | QueryFunction | object;
+
+/** How often the first column of a query has to contain the value of an acknowledged write. */
+export const COUNTS = {
+  'exactly-once': { isRequired: true, mayRepeat: false },
+  'at-least-once': { isRequired: true, mayRepeat: true },
+  'at-most-once': { isRequired: false, mayRepeat: false },
+} as const;
+
+export const countOf = ({ kind }: Invariant): (typeof COUNTS)[keyof typeof COUNTS] | undefined =>
+  kind === 'always-empty' || kind === 'eventually-empty' ? undefined : COUNTS[kind];
 
 /** The database has rejected a query because of its text or of the data, and not because of a fault. */
 export class QueryError extends Error {
@@ -19,10 +38,12 @@ export interface Invariant {
   /**
    * - `always-empty`: the query never returns a row.
    * - `eventually-empty`: it returns no row once the system has settled.
-   * - `exactly-once`: then its first column has the value of each acknowledged write once.
+   * - The others are in `COUNTS`. They too apply once the system has settled.
    */
-  readonly kind: 'always-empty' | 'eventually-empty' | 'exactly-once';
-  readonly sql: string;
+  readonly kind: 'always-empty' | 'eventually-empty' | keyof typeof COUNTS;
+  readonly query: Query;
+  /** The kind of entity whose ids the query returns. Otherwise it returns the values of the operations. */
+  readonly by: string | undefined;
   /** The name of the service. It may be left out if only one service takes queries. */
   readonly database: string | undefined;
   /** True for the operations whose values the query returns, or which may have written its rows. */
@@ -55,11 +76,18 @@ export interface Observation {
   readonly sample?: QueryResult;
   /** For a query that must be empty: when its first row appeared. */
   readonly appeared?: Appearance;
-  /** For `exactly-once`: the values that operations have sent, each as often as it was returned. */
+  /** For a query that counts: the values that operations have sent, each as often as it was returned. */
   readonly values?: readonly string[];
   /** The sent values that the query returned before the first operation. They prove nothing. */
   readonly initial?: readonly string[];
-  /** For `exactly-once`: the number of new rows whose values none of the invariant's operations has sent. */
+  /** The first value that has several new rows. It is `…` where the data of services must not be stored and no operation has sent it. */
+  readonly repeated?: {
+    readonly value: string;
+    readonly count: number;
+    readonly sample?: QueryResult;
+    readonly timesNs?: readonly number[];
+  };
+  /** For a query that counts: the number of new rows whose values none of the invariant's operations has sent. */
   readonly foreign?: number;
   /** The new rows whose values no operation at all has sent. `isOwn`: the application also wrote such rows while it got no requests. */
   readonly unsent?: {

@@ -29,6 +29,12 @@ export interface RunningService<Access = unknown, Controls = unknown> {
   operate?<T>(run: (at: HostAndPort) => Promise<T>): Task<T>;
   /** Present if invariants can query it. */
   readonly queries?: Queries | undefined;
+  /** Opens what the function of an invariant gets for this service. Call it through `operate`. */
+  readonly connect?: ((at: HostAndPort) => Promise<Connection>) | undefined;
+  /** Runs a query that is an object. Call it through `operate`. */
+  readonly queryObject?: ((at: HostAndPort, query: object) => Promise<QueryResult>) | undefined;
+  /** The same for an object with `calls`, which lists the calls that the service has carried out. */
+  readonly queryCalls?: RunningService['queryObject'];
   /** Present if the text of a call shows more than its name. */
   readonly meaningOf?: ((text: string) => CallMeaning) | undefined;
   /** Its functions for a script of `simulate`. */
@@ -48,6 +54,13 @@ export interface ServerRoles {
   find(role: 'leader' | 'follower'): Task<number | undefined>;
   /** Returns when the service has got over a fault of its servers. Those that the fault has `restarted` serve again. */
   recover(restarted: readonly number[]): Task;
+}
+
+/** A direct connection to a service, for one call of the function of an invariant. */
+export interface Connection {
+  /** The function gets it under the name of the service. */
+  readonly client: unknown;
+  close?(): unknown;
 }
 
 /** Queries run on a direct connection, which no fault of a link affects. */

@@ -135,7 +135,11 @@ export class UsedServices {
     return this.#running.size === 0;
   }
 
-  /** The services that invariants can query, by their names. */
+  get all(): ReadonlyMap<string, RunningService> {
+    return this.#running;
+  }
+
+  /** The services that take the text of a query, by their names. */
   queries(): Map<string, Queries> {
     return new Map(
       [...this.#running].flatMap(([name, { queries }]) => (queries ? [[name, queries]] : [])),

@@ -1,5 +1,6 @@
 /** The query of one invariant, and what it has returned so far. */
 
+import { required } from '../../base/assert.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { sleep, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -8,15 +9,16 @@ import { formatTime } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import {
   type Appearance,
+  countOf,
   type Invariant,
   type Observation,
   QueryError,
   type QueryResult,
   type Row,
 } from '../interfaces/invariant.ts';
-import type { Queries } from '../interfaces/running-service.ts';
-import { checkInvariant, columnTextOf } from '../judge/invariants.ts';
+import { checkInvariant, valueIn } from '../judge/invariants.ts';
 import { mayStoreData } from '../support/service-files.ts';
+import type { Source } from './invariant-source.ts';
 import type { Run } from './run.ts';
 
 export const EVERY_MS = 500;
@@ -33,9 +35,25 @@ function sampleOf(columns: Row, rows: readonly Row[]): { readonly sample?: Query
   return { sample: { columns, rows: rows.slice(0, SAMPLE_ROWS).map(shorten) } };
 }
 
+function repetitionOf(
+  { columns, rows, timesNs }: QueryResult,
+  value: string,
+  wasSent: boolean,
+): NonNullable<Observation['repeated']> {
+  const own = rows.filter(([first]) => first === value);
+  return {
+    value: wasSent || mayStoreData() ? value : '…',
+    count: own.length,
+    ...sampleOf(columns, own),
+    ...(timesNs && {
+      timesNs: timesNs.filter((_, index) => rows[index]?.[0] === value).slice(0, SAMPLE_ROWS),
+    }),
+  };
+}
+
 export class InvariantWatch {
   readonly invariant: Invariant;
-  readonly queries: Queries;
+  readonly source: Source;
   /** The error of the last query, if it failed. */
   error: string | undefined;
   /** The run has recorded a violation, which no later result can undo. */
@@ -57,13 +75,13 @@ export class InvariantWatch {
   readonly #returned = new Set<string>();
   #mayExpire = false;
 
-  constructor(run: Run, invariant: Invariant, queries: Queries) {
+  constructor(run: Run, invariant: Invariant, source: Source) {
     this.invariant = invariant;
-    this.queries = queries;
+    this.source = source;
     this.#run = run;
   }
 
-  /** The values that an `exactly-once` query returned before the first operation. */
+  /** The values that a query which counts has returned before the first operation. */
   get initialValues(): Iterable<string> {
     return this.#initial?.keys() ?? [];
   }
@@ -75,11 +93,11 @@ export class InvariantWatch {
 
   /** Returns undefined if the query fails, as it does while a fault affects the database. */
   *look(): Task<Observation | undefined> {
-    const { name, kind, sql } = this.invariant;
+    const { name } = this.invariant;
     const sinceIndex = this.#run.recorder.entries.length;
     let result: QueryResult;
     try {
-      result = yield* this.queries.run(sql);
+      result = yield* this.source.run();
     } catch (error) {
       this.#noteError(error);
       return undefined;
@@ -92,7 +110,7 @@ export class InvariantWatch {
       count: rows.length,
       looks: ++this.#looks,
       ...sampleOf(columns, rows),
-      ...(kind === 'exactly-once' ? this.#match(result) : this.#follow(result, sinceIndex)),
+      ...(countOf(this.invariant) ? this.#match(result) : this.#follow(result, sinceIndex)),
     };
   }
 
@@ -126,26 +144,33 @@ export class InvariantWatch {
   }
 
   /** The rows from before the first operation are not recorded, because they may come from a dump. */
-  #match({
-    columns,
-    rows,
-  }: QueryResult): Pick<Observation, 'values' | 'initial' | 'foreign' | 'unsent'> {
+  #match(
+    result: QueryResult,
+  ): Pick<Observation, 'values' | 'initial' | 'foreign' | 'unsent' | 'repeated'> {
+    const { columns, rows } = result;
+    const { invariant } = this;
     const { recorder, world } = this.#run;
     const byValue = Map.groupBy(rows, ([first = '']) => first);
     this.#initial ??= new Map(Array.from(byValue, ([value, own]) => [value, own.length]));
     const initial = this.#initial;
     const sent = new Set<string | undefined>();
     const sentByAny = new Set<string | undefined>();
-    for (const { type, f, value } of recorder.entries) {
-      if (type !== 'invoke') continue;
-      sentByAny.add(columnTextOf(value));
-      if (this.invariant.concerns(f)) sent.add(columnTextOf(value));
+    for (const entry of recorder.entries) {
+      const value = valueIn(entry, invariant);
+      sentByAny.add(value);
+      if (invariant.concerns(entry.f)) sent.add(value);
     }
 
     const added = [...byValue].flatMap(([value, own]) => own.slice(initial.get(value) ?? 0));
     const returned = added.map(([first = '']) => first);
     const values = returned.filter((value) => sent.has(value) && !initial.has(value));
-    const unsent = added.filter(([first]) => !sentByAny.has(first));
+    const { isRequired, mayRepeat } = required(countOf(invariant), 'the count of an invariant');
+    // The id of an entity is unknown if the response to its creation was lost.
+    const knowsAllValues = isRequired && invariant.by === undefined;
+    const unsent = knowsAllValues ? added.filter(([first]) => !sentByAny.has(first)) : [];
+    const isChecked = (value: string): boolean =>
+      !mayRepeat && !initial.has(value) && (sent.has(value) || !knowsAllValues);
+    const twice = [...byValue].find(([value, own]) => own.length > 1 && isChecked(value));
     const before = this.#counts;
     this.#counts = { sent: values.length, unsent: unsent.length };
     if (unsent.length > before.unsent && values.length <= before.sent)
@@ -157,6 +182,7 @@ export class InvariantWatch {
       initial: [...sent].filter((value) => value !== undefined).filter((one) => initial.has(one)),
       foreign: returned.filter((value) => !sent.has(value)).length,
       ...(unsent.length > 0 && { unsent: { count: unsent.length, ...sampleOf(columns, unsent) } }),
+      ...(twice && { repeated: repetitionOf(result, twice[0], sent.has(twice[0])) }),
     };
   }
 

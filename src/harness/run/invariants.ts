@@ -5,12 +5,12 @@ import { all, race, Signal, sleep, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { duplicatesIn, type Finding, violationsIn } from '../../checker/findings.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Invariant, Observation } from '../interfaces/invariant.ts';
-import type { Queries } from '../interfaces/running-service.ts';
+import { countOf, type Observation } from '../interfaces/invariant.ts';
 import { headlineOf } from '../judge/finding-text.ts';
 import { describeRows } from '../judge/invariants.ts';
 import { Patience } from './catch-up.ts';
 import type { ExistingData } from './fresh-ids.ts';
+import { sourceOf } from './invariant-source.ts';
 import { EVERY_MS, InvariantWatch } from './invariant-watch.ts';
 import type { Run } from './run.ts';
 import { cannotBegin } from './start-phase.ts';
@@ -55,7 +55,7 @@ export class Invariants {
   constructor(run: Run) {
     this.#run = run;
     this.#watches = run.workload.checkers.flatMap(({ invariant }) =>
-      invariant === undefined ? [] : [new InvariantWatch(run, invariant, queryFor(run, invariant))],
+      invariant === undefined ? [] : [new InvariantWatch(run, invariant, sourceOf(run, invariant))],
     );
   }
 
@@ -97,9 +97,9 @@ export class Invariants {
   #followWrites(): void {
     if (this.#watches.every(({ invariant }) => invariant.kind !== 'always-empty')) return;
     const { world } = this.#run;
-    const queried = world.services?.queries();
+    const queried = new Set(this.#watches.flatMap(({ source }) => source.services));
     world.services?.watchWrites(({ service }) => {
-      if (queried?.has(service) !== true) return false;
+      if (!queried.has(service)) return false;
       const written = this.#written;
       this.#written = new Signal();
       // The query must not run inside the delivery of the reply.
@@ -111,8 +111,9 @@ export class Invariants {
   /** Call it after `start`. */
   *existingData(): Task<ExistingData> {
     let greatestKey = 0;
-    for (const queries of new Set(this.#watches.map((watch) => watch.queries))) {
-      if (queries.greatestKey === undefined) continue;
+    for (const name of new Set(this.#watches.flatMap(({ source }) => source.keysIn))) {
+      const queries = this.#run.world.services?.get(name).queries;
+      if (queries?.greatestKey === undefined) continue;
       try {
         const { rows } = yield* queries.run(queries.greatestKey);
         greatestKey = Math.max(greatestKey, Number(rows[0]?.[0]));
@@ -143,9 +144,7 @@ export class Invariants {
     for (const { watch, observation, violation } of yield* this.#lookAtAll(lookAtSentValues)) {
       if (observation === undefined) count++;
       else if (violation === undefined) continue;
-      else
-        count +=
-          watch.invariant.kind === 'exactly-once' ? (violation.loss?.lost ?? 1) : observation.count;
+      else count += countOf(watch.invariant) ? (violation.loss?.lost ?? 1) : observation.count;
     }
     return count;
   }
@@ -239,7 +238,7 @@ export class Invariants {
     const { world } = this.#run;
     const { kind } = watch.invariant;
     for (let turn = 0; !watch.isBroken; turn++) {
-      yield* sleep(world, kind === 'exactly-once' ? CERTAIN_MS / 2 : EVERY_MS);
+      yield* sleep(world, countOf(watch.invariant) ? CERTAIN_MS / 2 : EVERY_MS);
       if (kind === 'always-empty')
         yield* race(this.#awaitWrites(1 + (turn % WRITES_IN_TURN)), sleep(world, WRITE_WITHIN_MS));
       if (this.#quietNs !== undefined) return;
@@ -256,8 +255,8 @@ export class Invariants {
     const { kind } = watch.invariant;
     const observation = yield* watch.look();
     if (observation === undefined || kind === 'eventually-empty') return;
-    const { count, values = [] } = observation;
-    const hasDuplicate = new Set(values).size < values.length;
+    const { count, repeated } = observation;
+    const hasDuplicate = repeated !== undefined;
     if (kind === 'always-empty' ? count > 0 : hasDuplicate && watch.hadDuplicate)
       this.#recordViolation(watch, { ...observation, isEarly: true });
     watch.hadDuplicate = hasDuplicate;
@@ -273,16 +272,4 @@ export class Invariants {
     run.note('invariant', observation);
     run.nemesis.decide(headlineOf(finding, run.word).sentence);
   }
-}
-
-function queryFor(run: Run, { name, database }: Invariant): Queries {
-  const queries = run.world.services?.queries() ?? new Map<string, Queries>();
-  const names = [...queries.keys()];
-  const query = queries.get(database ?? (names.length === 1 ? (names[0] as string) : ''));
-  if (query !== undefined) return query;
-  const advice =
-    names.length === 0
-      ? 'the system has no service that takes queries. Add postgres() or a service with `query` to `uses`, or PostgreSQL to its Compose file'
-      : `set its \`database\` to ${names.join(' or ')}`;
-  throw cannotBegin(run, `the invariant "${name}" cannot run: ${advice}`);
 }

@@ -5,6 +5,7 @@ import type { Task } from '../../base/task.ts';
 import type { Address, Server as GroupServer } from '../../harness/interfaces/group.ts';
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import { idsUpTo } from '../../harness/interfaces/processes.ts';
+import { connectingWith, resultOf } from '../../harness/interfaces/query-results.ts';
 import type {
   Resume,
   RunningService,
@@ -31,6 +32,8 @@ const idsOf = (servers: readonly Server[]): number[] => servers.map(({ node }) =
 export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
   readonly servers: ServerRoles;
   readonly queries: RunningService['queries'];
+  readonly connect: RunningService['connect'];
+  readonly queryObject: RunningService['queryObject'];
   readonly meaningOf: RunningService['meaningOf'];
   /** Present if Umpire can start a standby for it. */
   readonly failover: StandbyFailover | undefined;
@@ -86,6 +89,9 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
       greatestKey,
       followChanges,
     };
+    const { connect, queryObject } = description;
+    this.connect = connect ?? (query && connectingWith(query));
+    this.queryObject = queryObject && (async (at, asked) => resultOf(await queryObject(at, asked)));
     this.meaningOf = description.meaningOf;
     this.failover =
       replication && image === undefined ? this.#failoverWith(replication) : undefined;

@@ -10,6 +10,7 @@ import { commandLineOf } from './compose-recognition.ts';
 import { faultsOf, guarded } from './compose-support.ts';
 import { type Errors, guardedReaderOf, type Login } from './description.ts';
 import { OPEN } from './redis.ts';
+import { redisConnection } from './redis-client.ts';
 import { redisMeaningOf, redisProtocol } from './redis-protocol.ts';
 import { authOf, redisRefusals } from './redis-refusals.ts';
 
@@ -63,6 +64,12 @@ export function composeRedis(service: ComposeService): ComposeDatabase {
       },
       reader: (fail) => guardedReaderOf(redisProtocol, fail),
       meaningOf: redisMeaningOf,
+      connect: async ({ host, port }) =>
+        await redisConnection({
+          host,
+          port,
+          password: await redisSettingOf(container, 'requirepass'),
+        }),
       save: (at) => askRedis(at, 'SAVE'),
       async data() {
         const folder = (await redisSettingOf(container, 'dir')) ?? '.';

@@ -14,7 +14,7 @@ import {
 import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
-import type { Queries } from '../../harness/interfaces/running-service.ts';
+import type { Connection, Queries } from '../../harness/interfaces/running-service.ts';
 import type { CallMeaning } from '../../harness/interfaces/service-calls.ts';
 import type { MessageText } from '../../harness/messages/message-trace.ts';
 import { describeMessage } from '../../harness/messages/narrator.ts';
@@ -145,6 +145,8 @@ export interface ServerOptions {
   readonly protocol?: Protocol;
   /** Runs the text of an invariant on the leader, and resolves with its rows. */
   query?(server: ServerAddress, text: string): Promise<QueryResult>;
+  /** Opens a direct connection to the leader for the function of an invariant. Default: a `client` with the method `query`. */
+  connect?(server: ServerAddress): Promise<Connection>;
   /** Reads the server's wall clock, in milliseconds since 1970. Without it, only a simulated server gets clock faults. */
   clock?(server: ServerAddress): Promise<number>;
   /** The number of servers, up to 9. Default: 1. */
@@ -165,6 +167,8 @@ export interface DatabaseDetails {
   readonly removeSharedMemory?: string;
   openScript?(): string;
   keepAliveMs?(at: Login): Promise<number | undefined>;
+  /** Runs the query of an invariant that is an object. Each element of the result is a row. */
+  queryObject?(server: ServerAddress, query: object): Promise<readonly unknown[]>;
   /** See `Queries`. */
   readonly greatestKeyQuery?: string;
   /** See `Queries`. */

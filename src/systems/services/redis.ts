@@ -16,6 +16,7 @@ import {
   type Login,
   randomPassword,
 } from './description.ts';
+import { redisConnection } from './redis-client.ts';
 import { redisMeaningOf, redisProtocol } from './redis-protocol.ts';
 import { authOf, redisRefusals } from './redis-refusals.ts';
 import { redisReplication } from './redis-replication.ts';
@@ -145,6 +146,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
     ...commonOptionsOf(options),
     port: 6379,
     protocol: redisProtocol,
+    connect: redisConnection,
     variable: 'REDIS_URL',
     errors: redisRefusals(settings.requirepass) as Record<ServiceFault, CommandsAt>,
     program({ host, port, password: requirepass = '' }: Login) {

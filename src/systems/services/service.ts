@@ -95,6 +95,7 @@ const RULES_OF_SERVICE: Readonly<Record<keyof ServiceOptions, Rule>> = {
   setup: RULES.condition,
   protocol: RULES.condition,
   query: RULES.condition,
+  connect: RULES.condition,
   errors: [
     'an object of functions, whose names are words that no fault of a service has already',
     (value) =>

@@ -1,4 +1,5 @@
 /** A database of a Compose project. It takes commands and queries of the harness, shows the calls of the nodes, and leaves its data. */
+
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { settled, type Task } from '../../../../base/task.ts';
 import { messageOf } from '../../../../base/thrown.ts';
 import type { ComposeDatabase, DatabaseAccess } from '../../../interfaces/compose-database.ts';
 import type { HostAndPort } from '../../../interfaces/node-address.ts';
+import { connectingWith } from '../../../interfaces/query-results.ts';
 import type { Queries, RunningService, ServiceEnd } from '../../../interfaces/running-service.ts';
 import { keepServiceData, leaveNote } from '../../../support/service-files.ts';
 import type { ContainerAgent } from '../container-agent.ts';
@@ -37,6 +39,8 @@ fi`;
 
 export class DatabaseGroup extends ComposeGroup {
   readonly queries: Queries | undefined;
+  readonly connect: RunningService['connect'];
+  readonly queryObject: RunningService['queryObject'];
   readonly meaningOf: RunningService['meaningOf'];
   readonly calls: FollowedCalls;
   readonly #place: DatabasePlace;
@@ -59,6 +63,8 @@ export class DatabaseGroup extends ComposeGroup {
       greatestKey,
       followChanges,
     };
+    this.connect = this.#access.connect ?? (select && connectingWith(select));
+    this.queryObject = this.#access.queryObject;
     this.meaningOf = this.#access.meaningOf;
     this.calls = new FollowedCalls({
       ...options,
