@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
+#include <ifaddrs.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -14,6 +15,7 @@
 #include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <sys/timerfd.h>
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
@@ -112,8 +114,48 @@ static void process(void) {
   ANY(setgroups, 0, NULL);
 }
 
+static void timerFiles(void) {
+  unsigned long count = 0;
+  struct epoll_event event = { .events = EPOLLIN };
+  struct itimerspec state;
+  struct itimerspec soon = { .it_value = { 0, 2000000 } };
+  struct itimerspec late = { .it_value = { 100, 0 } };
+  int timer = timerfd_create(CLOCK_MONOTONIC, 0);
+  int instance = epoll_create1(0);
+  epoll_ctl(instance, EPOLL_CTL_ADD, timer, &event);
+  VALUE(epoll_wait(instance, &event, 1, 1));
+  VALUE(timerfd_settime(timer, 0, &soon, NULL));
+  VALUE(epoll_wait(instance, &event, 1, -1));
+  VALUE(timerfd_settime(timer, 0, &late, NULL));
+  VALUE(epoll_wait(instance, &event, 1, 1));
+  VALUE(timerfd_gettime(timer, &state));
+  VALUE(state.it_value.tv_sec > 50);
+  VALUE(timerfd_settime(timer, TFD_TIMER_ABSTIME, &soon, NULL));
+  VALUE(read(timer, &count, sizeof count));
+  VALUE(count);
+  soon.it_interval = soon.it_value;
+  VALUE(timerfd_settime(timer, 0, &soon, NULL));
+  usleep(10000);
+  VALUE(read(timer, &count, sizeof count));
+  VALUE(count >= 5);
+  VALUE(read(timer, &count, sizeof count));
+  close(timer);
+  VALUE(epoll_wait(instance, &event, 1, 5));
+  VALUE(timerfd_settime(timer, 0, &soon, NULL));
+  VALUE(timerfd_settime(instance, 0, &soon, NULL));
+}
+
+static void interfaces(void) {
+  struct ifaddrs *list;
+  VALUE(getifaddrs(&list));
+  VALUE(strcmp(list->ifa_name, "lo"));
+  freeifaddrs(list);
+}
+
 int main(void) {
   files();
   waiting();
   process();
+  timerFiles();
+  interfaces();
 }

@@ -1,5 +1,6 @@
 /* Chooses the function for each system call that the filter in trap.c does not let through. A call that is not listed ends the run. */
 #include "library.h"
+#include <linux/sockios.h>
 #include <sched.h>
 #include <sys/resource.h>
 #include <sys/times.h>
@@ -36,6 +37,12 @@ static long doFcntl(int fd, int operation, void *argument) {
   if (operation == F_SETFL) return sys(SYS_fcntl, fd, operation, (long)argument & ~O_DIRECT);
   bool isLock = (operation >= F_GETLK && operation <= F_SETLKW) || (operation >= F_OFD_GETLK && operation <= F_OFD_SETLKW);
   return isLock ? doRecordLock(fd, operation, argument) : sys(SYS_fcntl, fd, operation, argument);
+}
+
+static long doIoctl(int fd, unsigned command, void *argument) {
+  if (isOwnFd(fd)) return -ENOTTY;
+  /* The interfaces of a machine have no driver. */
+  return command == SIOCETHTOOL ? -EOPNOTSUPP : sys(SYS_ioctl, fd, command, argument);
 }
 
 /* `ppoll` or `pselect6`. Both leave the remaining time in their timeout. */
@@ -184,6 +191,9 @@ static long performOnProcess(long number, union word *words) {
     case SYS_timer_settime: return doTimerSettime(N(0), N(1), P(2), P(3));
     case SYS_timer_gettime: return doTimerSettime(N(0), 0, NULL, P(1));
     case SYS_timer_delete: return doTimerDelete(N(0));
+    case SYS_timerfd_create: return doTimerfdCreate(N(0), N(1));
+    case SYS_timerfd_settime: return doTimerfdSettime(N(0), N(1), P(2), P(3));
+    case SYS_timerfd_gettime: return doTimerfdSettime(N(0), 0, NULL, P(1));
     case SYS_sched_yield: return doYield();
 #ifdef __x86_64__
     case SYS_fork: return doClone(0, NULL);
@@ -202,7 +212,7 @@ static long performOnMachine(long number, union word *words) {
     case SYS_pread64: return doPread(N(0), ONE_PART(1), 1, N(3));
     case SYS_preadv: return doPread(N(0), P(1), N(2), N(3));
     case SYS_preadv2: return doPreadv2(N(0), P(1), N(2), N(3));
-    case SYS_ioctl: return isOwnFd(N(0)) ? -ENOTTY : callAt(GATE, number, &words->number);
+    case SYS_ioctl: return doIoctl(N(0), N(1), P(2));
     case SYS_prctl: return callAt(GATE, number, &words->number);
     case SYS_uname: return doUname(P(0));
     case SYS_sysinfo: return doSysinfo(P(0));

@@ -91,8 +91,10 @@ void checkFlags(long call, const union word *words) {
     case SYS_flock: return onlyBits(call, "LOCK_", N(1), LOCK_SH | LOCK_EX | LOCK_UN | LOCK_NB);
     case SYS_getrandom: return onlyBits(call, "GRND_", N(2), GRND_NONBLOCK | GRND_RANDOM | GRND_RANDOM << 1);
     case SYS_clone: return checkClone(call, N(0));
+    case SYS_timerfd_create:
     case SYS_timer_create: return checkClock(call, N(0));
     case SYS_timer_settime: return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
+    case SYS_timerfd_settime: return onlyBits(call, "TFD_TIMER_", N(1), TIMER_ABSTIME);
     case SYS_clock_nanosleep: {
       checkClock(call, N(0));
       return onlyBits(call, "TIMER_", N(1), TIMER_ABSTIME);
@@ -107,7 +109,8 @@ void checkFlags(long call, const union word *words) {
                     F_OFD_SETLK, F_OFD_SETLKW, F_GETPIPE_SZ, F_SETPIPE_SZ, F_ADD_SEALS, F_GET_SEALS);
     case SYS_ioctl:
       return ONE_OF("(FIO|TIOC|TC|SIOC)", N(1), FIONREAD, FIONBIO, FIOCLEX, FIONCLEX, TCGETS, GET_TERMINAL_2, TCSETS, TCSETSW, TCSETSF,
-                    TIOCGWINSZ, TIOCGPGRP, TIOCSPGRP, CLONE_FILE, SIOCGIFCONF, SIOCGIFINDEX, SIOCGIFNAME, SIOCGIFFLAGS, SIOCGIFHWADDR);
+                    TIOCGWINSZ, TIOCGPGRP, TIOCSPGRP, CLONE_FILE, SIOCGIFCONF, SIOCGIFINDEX, SIOCGIFNAME, SIOCGIFFLAGS, SIOCGIFHWADDR,
+                    SIOCETHTOOL);
     case SYS_prctl:
       return ONE_OF("PR_[GS]ET_", N(0), PR_SET_NAME, PR_GET_NAME, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_SET_DUMPABLE, PR_GET_DUMPABLE,
                     PR_CAPBSET_READ, PR_CAP_AMBIENT, PR_GET_KEEPCAPS, PR_SET_KEEPCAPS, PR_GET_SECUREBITS, PR_SET_NO_NEW_PRIVS,

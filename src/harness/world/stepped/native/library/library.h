@@ -62,6 +62,8 @@ static inline bool isOwnFd(int fd) {
 /* turns.c. A wait is a loop around `awaitChange`, because the turn may come back early. `endWait` follows if the thread has waited. */
 struct wait {
   int64_t endUs;
+  /* If it is not 0, the caller has to look again at this time. */
+  int64_t lookUs;
   /* Replaces the signal mask during the wait. */
   const uint64_t *mask;
   /* The call is made again after a handler with SA_RESTART. */
@@ -117,6 +119,14 @@ long doAlarm(unsigned seconds);
 long doTimerCreate(int clock, const struct sigevent *event, int *id);
 long doTimerSettime(int id, int flags, const struct itimerspec *given, struct itimerspec *before);
 long doTimerDelete(int id);
+struct itimerspec stateOfTimer(int64_t dueUs, int64_t intervalUs);
+int64_t dueUsOfTimer(int clock, int flags, const struct timespec *time);
+
+/* timer-files.c */
+long doTimerfdCreate(int clock, int flags);
+long doTimerfdSettime(int fd, int flags, const struct itimerspec *given, struct itimerspec *before);
+int64_t setOffTimerFiles(void);
+void countExpirations(int fd, const struct iovec *parts);
 
 /* futex.c */
 long wakeFutex(const void *address, int most, bool isPrivate);

@@ -1,5 +1,7 @@
 /* Random bytes, and the facts about the machine that would otherwise be those of the host. */
 #include "library.h"
+#include <ifaddrs.h>
+#include <net/if.h>
 #include <netdb.h>
 #include <sys/statfs.h>
 #include <sys/sysinfo.h>
@@ -30,6 +32,11 @@ REPLACES int RAND_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t si
 
 REPLACES int RAND_priv_bytes_ex(UNUSED void *context, unsigned char *bytes, size_t size, UNUSED unsigned strength) {
   return doGetrandom(bytes, size) >= 0;
+}
+
+/* This is the method of C++ that reads `std::random_device`. It would use an instruction of the processor. */
+REPLACES unsigned _ZNSt13random_device9_M_getvalEv(UNUSED void *device) {
+  return randomBelow(1UL << 32);
 }
 
 /* The C library reads the number of the processor from memory that the kernel updates. */
@@ -64,6 +71,32 @@ long doStatfs(long number, union word *words) {
   disk->f_blocks = disk->f_files = DISK_BYTES / disk->f_bsize;
   disk->f_bfree = disk->f_bavail = disk->f_ffree = disk->f_blocks / 2;
   disk->f_fsid = (fsid_t){ 0 };
+  return 0;
+}
+
+struct interface {
+  struct ifaddrs entry;
+  struct sockaddr_in address;
+  struct sockaddr_in mask;
+};
+
+static void describeInterface(struct interface *one, char *name, unsigned flags, in_addr_t address, uint32_t mask) {
+  one->address = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr = { address } };
+  one->mask = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr = { htonl(mask) } };
+  one->entry.ifa_name = name;
+  one->entry.ifa_flags = IFF_UP | IFF_RUNNING | flags;
+  one->entry.ifa_addr = (void *)&one->address;
+  one->entry.ifa_netmask = (void *)&one->mask;
+}
+
+/* The C library would ask the kernel, which does not know the machine's address. Its `freeifaddrs` frees one block. */
+REPLACES int getifaddrs(struct ifaddrs **list) {
+  struct interface *all = calloc(2, sizeof *all);
+  if (!all) return -1;
+  describeInterface(&all[0], "lo", IFF_LOOPBACK, htonl(INADDR_LOOPBACK), IN_CLASSA_NET);
+  describeInterface(&all[1], "eth0", 0, shared->address.s6_addr32[3], IN_CLASSB_NET);
+  all[0].entry.ifa_next = &all[1].entry;
+  *list = &all[0].entry;
   return 0;
 }
 

@@ -38,6 +38,13 @@ static void watch(int fd, int events, struct interest *interest) {
   if (events & ~POLLOUT & 0xffff || !(events & POLLOUT)) watchFor(fd, false, interest);
 }
 
+static long awaitDescriptors(struct wait *wait) {
+  ME->isPolling = true;
+  long result = awaitChange(wait);
+  ME->isPolling = false;
+  return result;
+}
+
 static long endPolling(const struct wait *wait, long result) {
   ME->interest = (struct interest){ 0 };
   if (result != -ETIMEDOUT) return endWait(wait, result);
@@ -47,11 +54,12 @@ static long endPolling(const struct wait *wait, long result) {
 
 static long pollUntil(struct pollfd *fds, nfds_t count, struct wait *wait) {
   for (;;) {
+    wait->lookUs = setOffTimerFiles();
     long result = sys(SYS_ppoll, fds, count, &(struct timespec){ 0 }, NULL);
     if (result == 0 && !wait->hasWaited && wait->endUs > shared->nowUs) {
       for (nfds_t at = 0; at < count; at++) watch(fds[at].fd, fds[at].events, &ME->interest);
     }
-    if (result == 0) result = awaitChange(wait);
+    if (result == 0) result = awaitDescriptors(wait);
     if (result != 0) return endPolling(wait, result);
   }
 }
@@ -95,13 +103,14 @@ long doSelect(int count, fd_set *reads, fd_set *writes, fd_set *errors, int64_t 
   }
   struct wait wait = { .endUs = endUs, .mask = mask };
   for (;;) {
+    wait.lookUs = setOffTimerFiles();
     long result = sys(SYS_pselect6, count, reads, writes, errors, &(struct timespec){ 0 }, NULL);
     if (result == 0 && !wait.hasWaited && endUs > shared->nowUs) {
       for (int at = 0; at < 3; at++) {
         if (sets[at]) watchSet(count, wanted[at], at == 1 ? POLLOUT : POLLIN);
       }
     }
-    if (result == 0) result = awaitChange(&wait);
+    if (result == 0) result = awaitDescriptors(&wait);
     if (result > 0 || result == -ETIMEDOUT) return endPolling(&wait, result);
     for (int at = 0; at < 3; at++) {
       if (sets[at]) memcpy(sets[at], wanted[at], size);
@@ -144,11 +153,12 @@ long doEpollWait(int instance, struct epoll_event *events, int most, int64_t end
   struct wait wait = { .endUs = endUs, .mask = mask };
   long result = 0;
   while (result == 0) {
+    wait.lookUs = setOffTimerFiles();
     result = sys(SYS_epoll_pwait, instance, events, most, 0, NULL);
     if (result != 0) break;
     ME->interest = ofEpoll;
     ME->isInEpoll = true;
-    result = awaitChange(&wait);
+    result = awaitDescriptors(&wait);
     ME->isInEpoll = false;
   }
   for (int at = 0; at < result; at++) correctEvent(&events[at]);

@@ -19,20 +19,24 @@ static struct timer *addTimer(int id, int clock, int signal) {
   return added;
 }
 
-static struct itimerspec stateOf(const struct timer *timer) {
-  int64_t leftUs = timer->dueUs > clockUs() ? timer->dueUs - clockUs() : 1;
-  return (struct itimerspec){ timespecOf(timer->intervalUs), timespecOf(timer->dueUs == NEVER ? 0 : leftUs) };
+struct itimerspec stateOfTimer(int64_t dueUs, int64_t intervalUs) {
+  int64_t leftUs = dueUs > clockUs() ? dueUs - clockUs() : 1;
+  return (struct itimerspec){ timespecOf(intervalUs), timespecOf(dueUs == NEVER ? 0 : leftUs) };
+}
+
+int64_t dueUsOfTimer(int clock, int flags, const struct timespec *time) {
+  if (usOf(time) == 0) return NEVER;
+  return flags & TIMER_ABSTIME ? endAt(clock, time) : endAfter(time);
 }
 
 /* Without `given` it only reads the timer. */
 long doTimerSettime(int id, int flags, const struct itimerspec *given, struct itimerspec *before) {
   struct timer *timer = findTimer(id);
   if (!timer || (given && !(isValidTime(&given->it_value) && isValidTime(&given->it_interval)))) return -EINVAL;
-  if (before) *before = stateOf(timer);
+  if (before) *before = stateOfTimer(timer->dueUs, timer->intervalUs);
   if (!given) return 0;
   timer->intervalUs = usOf(&given->it_interval);
-  if (usOf(&given->it_value) == 0) timer->dueUs = NEVER;
-  else timer->dueUs = flags & TIMER_ABSTIME ? endAt(timer->clock, &given->it_value) : endAfter(&given->it_value);
+  timer->dueUs = dueUsOfTimer(timer->clock, flags, &given->it_value);
   return 0;
 }
 

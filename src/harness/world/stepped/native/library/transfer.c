@@ -111,12 +111,14 @@ long doRead(int fd, const struct iovec *parts, int count) {
   if (sizeOf(parts, count) == 0) return sys(SYS_read, fd, parts, 0);
   if (S_ISSOCK(file.st_mode)) return receive(fd, &(struct msghdr){ .msg_iov = (void *)parts, .msg_iovlen = count }, 0);
   if (isRandomDevice(&file)) return readRandom(parts, count);
+  if (!S_ISREG(file.st_mode)) setOffTimerFiles();
   while (!S_ISREG(file.st_mode) && !isReady(fd, POLLIN) && mayBlockInRead(fd)) {
     long result = awaitReady(fd, POLLIN);
     if (result != 0) return result;
   }
   long result = sys(SYS_readv, fd, parts, count);
   if (result == -EAGAIN) tick();
+  if (result > 0) countExpirations(fd, parts);
   return result;
 }
 

@@ -26,7 +26,7 @@ long awaitChange(struct wait *wait) {
   if (interrupted != 0) return interrupted;
   if (shared->nowUs >= wait->endUs) return -ETIMEDOUT;
   wait->hasWaited = true;
-  park(wait->endUs);
+  park(wait->lookUs != 0 && wait->lookUs < wait->endUs ? wait->lookUs : wait->endUs);
   return 0;
 }
 
