@@ -74,7 +74,9 @@ type FaultOfService<Access> = Access extends { readonly directUrl: string }
       | (typeof FAULTS extends keyof Access ? NonNullable<Access[typeof FAULTS]> & string : never)
   : Access extends { readonly directConnectString: string }
     ? 'cut' | 'delay' | 'expire' | 'reset' | 'lose-reply' | 'lose-renewal' | 'kill' | 'outage'
-    : string;
+    : typeof FAULTS extends keyof Access
+      ? NonNullable<Access[typeof FAULTS]> & string
+      : string;
 
 /** Lets the compiler infer which members a definition has, and the names of its own faults. */
 export type Observed<Member extends PropertyKey, Own extends string> = {

@@ -2,12 +2,14 @@
  * The servers of a service are nodes of the world, as those of the system are. They form a group, which takes the same injections and
  * probes. Each kind of world implements this once, for all services.
  */
+
 import type { Core } from '../../base/core.ts';
 import type { CommandAnswer, ServerEffect, ServerEvent } from '../../base/server-core.ts';
 import type { Task } from '../../base/task.ts';
 import type { MessageText } from '../messages/message-trace.ts';
 import type { Narration } from '../messages/narrator.ts';
 import type { AcknowledgedWrite } from './breaks.ts';
+import type { HostName } from './host-name.ts';
 import type { HostAndPort } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { Injection, Primitives } from './primitives.ts';
@@ -47,6 +49,10 @@ export interface OpenGroup extends Group {
     | { readonly kind: 'simulated'; readonly cores: CoreSite };
   /** The servers run after an injection of `start`. Each gets the addresses of the others. */
   addServers(names: readonly string[], kind: ServerKind): Task<readonly Server[]>;
+  /** Adds a server that is a function of the harness. It takes only the faults of its links, and `call` then runs beside it. */
+  addListener(name: string, kind: ListenerKind): Task<Server>;
+  /** From their next start, these callers reach the address by a host name of the outside world. */
+  addHostName(name: HostName, address: Address, callers: readonly number[]): Task;
   /** Each of the `callers` gets a link of its own to the address. The links have the faults of the server that it leads to. */
   addAddress(target: Server, callers: readonly number[]): Task<Address>;
   /** Runs a function that talks to the servers themselves. */
@@ -96,6 +102,19 @@ export interface ServerKind {
   readonly removeSharedMemory?: string | undefined;
   /** Present for a database. Any other server is simulated as a node of the system is. */
   readonly stepped?: SteppedServer | undefined;
+}
+
+/** How a server runs that is a function of the harness. */
+export interface ListenerKind {
+  /** On this host it gets port 0 instead. */
+  readonly port: number;
+  readonly reader: () => ReadChunk;
+  listen(at: HostAndPort): Promise<Listening>;
+}
+
+export interface Listening {
+  readonly port: number;
+  close(): void;
 }
 
 /** What a database needs to run on the simulated clock. */

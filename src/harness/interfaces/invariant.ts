@@ -11,12 +11,41 @@ export interface QueryResult {
   readonly timesNs?: readonly number[];
 }
 
-/** Gets a direct connection to each service, by its name in `uses`. Each element of its result is a row. */
-// oxlint-disable-next-line typescript/no-explicit-any -- Each service has a client of its own type.
-export type QueryFunction = (services: any) => readonly unknown[] | Promise<readonly unknown[]>;
+// oxlint-disable-next-line typescript/no-explicit-any -- Only the test knows the shapes of its data and of its clients.
+type Untyped = any;
 
-/** A text for the service's `query`, a function, or an object that the service understands. */
-export type Query = string | QueryFunction | object;
+/** Gets a direct connection to each service, by its name in `uses`. Each element of its result is a row. */
+export type QueryFunction = (services: Untyped) => readonly unknown[] | Promise<readonly unknown[]>;
+
+/** An HTTP request that a service has carried out. */
+export interface RecordedCall {
+  /** The calls of a run are numbered from 1. Use it for the ids that the service assigns. */
+  readonly id: number;
+  readonly method: string;
+  readonly path: string;
+  /** The parts of the path that its route has named, such as `id` in `/charges/:id`. */
+  readonly params: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, Untyped>>;
+  /** Their names are in lower case. */
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  /** JSON and forms are parsed, and any other body is text. Without a body, it is an empty object. */
+  readonly body: Untyped;
+  /** The body of the response. */
+  readonly response: Untyped;
+}
+
+/** A query with one row for each call that a service has carried out. */
+export interface CallsQuery {
+  /** The name of the service in `uses`. */
+  readonly calls: string;
+  /** The key of one route, such as `POST /charges`. Default: all routes except those that only read. */
+  readonly route?: string;
+  /** Returns the first column, or `null` to leave the call out. */
+  value(call: RecordedCall): unknown;
+}
+
+/** A text for the service's `query`, a function, or an object that a service understands. */
+export type Query = string | QueryFunction | CallsQuery | object;
 
 /** How often the first column of a query has to contain the value of an acknowledged write. */
 export const COUNTS = {

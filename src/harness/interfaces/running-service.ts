@@ -3,7 +3,7 @@ import type { Cancellable, Task } from '../../base/task.ts';
 import type { Write } from './breaks.ts';
 import type { OpenGroup } from './group.ts';
 import type { QueryResult } from './invariant.ts';
-import type { HostAndPort } from './node-address.ts';
+import type { HostAndPort, NodeAddress } from './node-address.ts';
 import type { Injection } from './primitives.ts';
 import type { AnswerTo, Question } from './questions.ts';
 import type { CallMeaning } from './service-calls.ts';
@@ -35,6 +35,10 @@ export interface RunningService<Access = unknown, Controls = unknown> {
   readonly queryObject?: ((at: HostAndPort, query: object) => Promise<QueryResult>) | undefined;
   /** The same for an object with `calls`, which lists the calls that the service has carried out. */
   readonly queryCalls?: RunningService['queryObject'];
+  /** Present if it lists its changes without queries. */
+  readonly listChanges?: ListChanges;
+  /** Present if it has faults for a single call. The cases try them at each of its steps. */
+  readonly callFaults?: CallFaults;
   /** Present if the text of a call shows more than its name. */
   readonly meaningOf?: ((text: string) => CallMeaning) | undefined;
   /** Its functions for a script of `simulate`. */
@@ -54,6 +58,14 @@ export interface ServerRoles {
   find(role: 'leader' | 'follower'): Task<number | undefined>;
   /** Returns when the service has got over a fault of its servers. Those that the fault has `restarted` serve again. */
   recover(restarted: readonly number[]): Task;
+}
+
+/** Their names are those of the service's faults, without its own name in front. */
+export interface CallFaults {
+  /** Lists the faults for the step with this name. Another request can run while a lasting one is active. */
+  at(step: string): readonly { readonly name: string; readonly isLasting: boolean }[];
+  /** Affects the next call of that step. `end` returns when the fault has had its whole effect. */
+  inject(fault: string, step: string): { readonly text: string; end(): Task };
 }
 
 /** A direct connection to a service, for one call of the function of an invariant. */
@@ -111,6 +123,10 @@ export interface ServiceSite {
   readonly nodes: readonly number[];
   readonly world: NodeControls;
   readonly group: OpenGroup;
+  /** The nodes that take requests. The list is empty until they have addresses. */
+  serving(): readonly NodeAddress[];
+  /** Tells the story of the present case what the service does on its own. */
+  note(text: string): void;
   /** Returns when a server serves. Throws if the service fails first. */
   awaitServer(server: number): Task;
   /** Says why the service has failed by itself. The run then proves nothing. */

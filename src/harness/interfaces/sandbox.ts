@@ -5,6 +5,8 @@ export interface ProgramStart {
   readonly command: readonly string[];
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
+  /** Only this program sees other files at these paths. They lie in a folder of `makeMountFolder`. */
+  readonly mounts?: ReadonlyMap<string, string>;
 }
 
 /** The guard of one network namespace. */
@@ -14,7 +16,13 @@ export interface NetworkGuard {
   close(): void;
 }
 
-export interface Sandbox {
+/** The network of some programs. */
+export interface InnerNetwork {
+  /** Leads the connections to an address of its loopback to one that the harness reaches, until the returned function is called. */
+  lead(at: HostAndPort, target: HostAndPort): Promise<() => Promise<unknown>>;
+}
+
+export interface Sandbox extends InnerNetwork {
   readonly allowed: AllowedAddresses;
   /** Present if this host cannot isolate the network. */
   readonly whyOpen: string | undefined;
@@ -29,7 +37,9 @@ export interface Sandbox {
   /** Lets the harness connect to a program that listens on this port of loopback. */
   publish(port: number): Promise<void>;
   /** Guards the network namespace of a node, whose route to the harness leads through `gateway`. */
-  guardNode(launcher: readonly string[], gateway: string): Promise<NetworkGuard>;
+  guardNode(launcher: readonly string[], gateway: string): Promise<NetworkGuard & InnerNetwork>;
+  /** Makes a folder for the `mounts` of programs. */
+  makeMountFolder(): string;
   takeBlocked: NetworkGuard['takeBlocked'];
 }
 

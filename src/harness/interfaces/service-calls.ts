@@ -42,6 +42,8 @@ export type Fate = 'hold' | 'reset' | 'silence' | undefined;
 export interface CallObserver {
   /** Called at the first bytes that a node sends on a connection. A login may come before its first call. */
   opened(line: Line): void;
+  /** Called when a service does something on its own, such as a request to a node. */
+  noted(text: string): void;
   /** Called before the request reaches the service. */
   sent(call: ServiceCall): Fate;
   /** Called before the reply reaches the node. */

@@ -36,6 +36,8 @@ export class UsedServices {
   readonly recorder = new MessageRecorder();
   /** While it is set, it decides what happens to each call of a node. */
   observer: CallObserver | undefined;
+  /** The nodes that take requests. */
+  serving: readonly NodeAddress[] = [];
   readonly #groups = new Map<string, Group>();
   readonly #running = new Map<string, RunningService>();
   /** In the order of their ids. */
@@ -77,6 +79,8 @@ export class UsedServices {
       nodes,
       world,
       group,
+      serving: () => this.serving,
+      note: (text) => this.observer?.noted(text),
       awaitServer: (server) => this.awaitServer(server, world),
       fail: (why) => this.fail(name, why),
       requireAlive: () => this.#requireAlive(name),

@@ -13,6 +13,8 @@ export type Narrator<Text = string> = (
 /** How a message trace shows the connections that a machine of a service accepts. */
 export interface Narration {
   narrator(): Narrator<string | MessageText>;
+  /** The trace leaves its connections out, because others carry the same messages. */
+  readonly isHidden?: true;
   /** Set for a proxy, which the trace shows as a part of the link. */
   readonly proxy?: {
     /** The name of the machine behind a port. */

@@ -23,6 +23,12 @@ const moves = z.strictObject({ before: z.array(move), main: move, after: z.array
 const planCase = z.discriminatedUnion('kind', [
   moves.extend({ kind: z.enum(['alone', 'stepwise']) }),
   moves.extend({ kind: z.literal('fault'), step, fault: z.enum(['error', 'lost-reply', 'kill']) }),
+  moves.extend({
+    kind: z.literal('service-fault'),
+    step,
+    fault: z.string(),
+    other: send.exactOptional(),
+  }),
   moves.extend({ kind: z.literal('pair'), step, other: send }),
   moves.extend({ kind: z.enum(['delay', 'time']), step }),
   moves.extend({ kind: z.literal('burst'), copies: count.max(1000), isSpread: z.boolean() }),

@@ -44,6 +44,13 @@ export type Experiment =
   /** It waits before each step, while the invariants are checked. */
   | { readonly kind: 'stepwise' }
   | { readonly kind: 'fault'; readonly step: Step; readonly fault: StepFault }
+  /** The service has a fault of its own for the call of the step. `other` runs while that fault lasts. */
+  | {
+      readonly kind: 'service-fault';
+      readonly step: Step;
+      readonly fault: string;
+      readonly other?: Send;
+    }
   | { readonly kind: 'pair'; readonly step: Step; readonly other: Send }
   /** It waits before the step while its own background work runs. */
   | { readonly kind: 'delay'; readonly step: Step }
@@ -79,6 +86,13 @@ export interface PlanCases {
 export const CASE_ID = 'case-';
 
 export const isOfCase = (id: string | undefined): boolean => id?.startsWith(CASE_ID) === true;
+
+export const hasFault = ({ kind }: PlanCase): boolean =>
+  kind === 'fault' || kind === 'service-fault';
+
+/** The second request of a case, if it has one. */
+export const otherOf = (planned: PlanCase): Send | undefined =>
+  'other' in planned ? planned.other : undefined;
 
 export const skipsTime = ({ kind, before, main }: PlanCase): boolean =>
   kind === 'time' || [...before, main].some((move) => move.do === 'skip-time');

@@ -31,7 +31,8 @@ export class Preparation {
     const all = [...servicesToPrepare(this.#path, this.#workloads)];
     if (all.length === 0 || all.some(({ service }) => service.whyNotIn?.(world))) return;
     const prepared = await this.services(world);
-    const sandbox = await this.#sandbox();
+    const sandbox = await this.#opening;
+    if (sandbox === undefined) return;
     // Simulated nodes read the project through this process.
     const { paths } = await sandbox.changes();
     if (paths.length === 0) return;

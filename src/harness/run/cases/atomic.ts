@@ -5,7 +5,7 @@
 import { sleep, type Task } from '../../../base/task.ts';
 import type { AtomicFinding } from '../../interfaces/cases.ts';
 import type { ListChanges, RowChange } from '../../interfaces/running-service.ts';
-import type { PlanCase, Role } from '../../plan/plan-case.ts';
+import { hasFault, otherOf, type PlanCase, type Role } from '../../plan/plan-case.ts';
 import { mayStoreData } from '../../support/service-files.ts';
 import { pauseAfterMs } from '../trial-reads.ts';
 import {
@@ -55,7 +55,8 @@ const NOTHING: Reference = { title: 'without the request', planned: undefined, s
 
 export const isComparable = (planned: PlanCase): boolean =>
   planned.main.do === 'send' &&
-  (planned.kind === 'fault' || (planned.kind === 'pair' && planned.other.variant !== 'follower'));
+  ((hasFault(planned) && otherOf(planned) === undefined) ||
+    (planned.kind === 'pair' && planned.other.variant !== 'follower'));
 
 /** The ids of its requests get names that do not depend on their order. */
 function changesIn({ trial: { stage, main }, rows }: Outcome): Change[] {
@@ -94,7 +95,7 @@ export class Atomicity {
   }
 
   *#list(planned: PlanCase): Task<RowChange[]> {
-    const moves = [planned.main, ...('other' in planned ? [planned.other] : [])];
+    const moves = [planned.main, otherOf(planned) ?? []].flat();
     const written = new Set(
       moves.flatMap((move) => [...(this.#written.get(nameOfMove(move)) ?? [])]),
     );
@@ -172,7 +173,7 @@ export class Atomicity {
     const [sample] = reference.samples;
     const expected = sample === undefined ? [] : changesIn(sample);
     const complete = all[0]?.samples.flatMap(changesIn) ?? [];
-    if (trial.planned.kind === 'fault') noise.allowRetries(complete);
+    if (hasFault(trial.planned)) noise.allowRetries(complete);
     // An application may log a failure in a table that no successful request writes.
     const tables = new Set(
       all.flatMap(({ samples }) => samples.flatMap(changesIn)).map(({ table }) => table),
@@ -250,7 +251,7 @@ export class Atomicity {
       }
       const outcome = yield* this.#observe(planned, look);
       const { trial } = outcome;
-      if (trial.isReached && planned.kind === 'fault') yield* this.#awaitRecovery(outcome);
+      if (trial.isReached && hasFault(planned)) yield* this.#awaitRecovery(outcome);
       yield* check(trial);
       // A difference that cannot be repeated is no finding, but the pass has to name it.
       if (!trial.isReached && round > 0) this.unsteady.add(nameOfMove(planned.main));

@@ -69,6 +69,7 @@ const TIMER_SILENCE_NS = 200e6;
 export class CallWatch implements CallObserver {
   /** Gets each call before it reaches the service, and again before its reply reaches the node. */
   intercept: ((seen: SeenCall, moment: 'request' | 'reply') => Fate) | undefined;
+  noted: (text: string) => void = () => {};
   /** True while a client waits for a response. */
   isRequestOpen: () => boolean = () => false;
   readonly #world: World;

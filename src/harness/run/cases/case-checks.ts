@@ -6,7 +6,7 @@ import { MIN_CALLS } from '../../facts/node-answers.ts';
 import { isRefusal } from '../../history/outcome.ts';
 import type { AtomicFinding, FailedCase } from '../../interfaces/cases.ts';
 import { headlineOf } from '../../judge/finding-text.ts';
-import type { PlanCase, Send } from '../../plan/plan-case.ts';
+import { otherOf, type PlanCase, type Send } from '../../plan/plan-case.ts';
 import { Patience } from '../catch-up.ts';
 import type { Invariants } from '../invariants.ts';
 import {
@@ -306,7 +306,7 @@ function mayLeaveStuck({ victim, stage }: Trial): boolean {
 }
 
 function sendsOf(planned: PlanCase): Send[] {
-  const moves = [planned.main, ...('other' in planned ? [planned.other] : [])];
+  const moves = [planned.main, otherOf(planned) ?? []].flat();
   return moves.flatMap((move) => (move.do === 'send' ? { do: 'send' as const, f: move.f } : []));
 }
 

@@ -47,6 +47,10 @@ export class CaseFaults {
     return process === undefined ? fault : `${process}-${fault}`;
   }
 
+  knows(name: string): boolean {
+    return faultKindsOf(this.#run.workload.system).has(name);
+  }
+
   allows(name: string, node: number): boolean {
     const { plan, workload } = this.#run;
     const isSpared = sparedNodes(workload.system, plan.cluster.nodes).includes(node);

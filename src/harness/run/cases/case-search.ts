@@ -8,7 +8,7 @@ import { sleep, type Task } from '../../../base/task.ts';
 import type { CaseCoverage } from '../../interfaces/cases.ts';
 import { processOf } from '../../interfaces/processes.ts';
 import { isReading } from '../../interfaces/workload.ts';
-import { type PlanCase, type PlanCases, skipsTime } from '../../plan/plan-case.ts';
+import { hasFault, type PlanCase, type PlanCases, skipsTime } from '../../plan/plan-case.ts';
 import { awaitOperations, tryChecks } from '../first-calls.ts';
 import { offsetAbove } from '../fresh-ids.ts';
 import type { Invariants } from '../invariants.ts';
@@ -90,8 +90,10 @@ export class CaseSearch {
     const atomic = run.workload.checkers.find((checker) => checker.atomic)?.atomic;
     if (atomic === undefined) return;
     const lists = [];
-    for (const queries of run.world.services?.queries().values() ?? [])
-      if (queries.followChanges) lists.push(yield* queries.followChanges(queries.run));
+    for (const { queries, listChanges } of run.world.services?.all.values() ?? []) {
+      if (listChanges) lists.push(listChanges);
+      else if (queries?.followChanges) lists.push(yield* queries.followChanges(queries.run));
+    }
     if (lists.length > 0) this.#atomicity = new Atomicity(this.#tools, lists, atomic.accepted);
   }
 
@@ -284,7 +286,7 @@ export class CaseSearch {
   *#try(planned: PlanCase): Task<Trial> {
     const checks = this.#checks;
     const look = (): Task => checks.look();
-    if (planned.kind === 'fault' || planned.main.do === 'restart') yield* checks.flush();
+    if (hasFault(planned) || planned.main.do === 'restart') yield* checks.flush();
     let trial: Trial;
     if (this.#atomicity !== undefined && isComparable(planned) && !skipsTime(planned)) {
       const compared = yield* this.#atomicity.try(planned, look, (one) => checks.check(one));
@@ -330,11 +332,14 @@ export class CaseSearch {
 
   #gapsOfAtomic(): string[] {
     if (this.#atomicity === undefined) return [];
-    const queries = this.#tools.run.world.services?.queries();
+    const isListed = (name: string): unknown => {
+      const service = this.#tools.run.world.services?.get(name);
+      return service?.listChanges ?? service?.queries?.followChanges;
+    };
     const written = this.#catalogue.scenes.flatMap(({ steps }) =>
       steps.filter(({ isCommitted }) => isCommitted).map(({ step }) => step.service),
     );
-    const unread = new Set(written.filter((name) => !queries?.get(name)?.followChanges));
+    const unread = new Set(written.filter((name) => !isListed(name)));
     return [
       ...Array.from(unread, (name) => `\`atomic\` on the data in ${name}, which it cannot list`),
       ...Array.from(

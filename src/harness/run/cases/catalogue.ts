@@ -1,6 +1,7 @@
 /** Lists the cases of the scenes that a run has learned. */
 import {
   type Move,
+  otherOf,
   type PlanCase,
   type Send,
   type StepFault,
@@ -215,7 +216,26 @@ export class Catalogue {
         ? [{ kind: 'delay', step, ...moves } as const, ...own]
         : own;
     });
-    return this.#fresh(cases, stepKeyOf);
+    return this.#fresh([...cases, ...this.#serviceFaults(scene)], stepKeyOf);
+  }
+
+  #serviceFaults(scene: Scene): PlanCase[] {
+    const { faults, run } = this.#tools;
+    const moves = this.#movesOf(scene);
+    const rivals = this.#requests.filter((other) => writes(other) && areRelated(scene, other));
+    const names = new Set(rivals.map(({ main }) => nameOfMove(main)));
+    return scene.steps.flatMap(({ step, node, canWait }) => {
+      const own = canWait ? run.world.services?.get(step.service).callFaults?.at(step.name) : [];
+      return (own ?? [])
+        .filter(({ name }) => faults.allows(`${step.service}-${name}`, node))
+        .flatMap(({ name: fault, isLasting }): PlanCase[] => {
+          const plain = { kind: 'service-fault', step, fault, ...moves } as const;
+          return [
+            plain,
+            ...Array.from(isLasting ? names : [], (f) => ({ ...plain, other: sendOf(f) })),
+          ];
+        });
+    });
   }
 
   /** Time passes after all requests have run. They then come again, twice. */
@@ -262,6 +282,7 @@ const stepKeyOf = (one: PlanCase): unknown =>
   'step' in one && [
     one.kind,
     'fault' in one && one.fault,
+    otherOf(one)?.f,
     nameOfMove(one.main),
     idOfStep(one.step),
   ];

@@ -10,6 +10,7 @@ const KINDS: Readonly<Record<PlanCase['kind'], string>> = {
   stepwise: 'alone',
   serial: 'alone',
   fault: 'fault',
+  'service-fault': 'fault',
   pair: 'pair',
   delay: 'pair',
   time: 'time',

@@ -1,8 +1,10 @@
 /** What each kind of case does to its main move. */
+
 import { all, race, Signal, sleep, type Task } from '../../../base/task.ts';
 import type { Fate } from '../../interfaces/service-calls.ts';
 import type { PlanCase, Role, Send, Step } from '../../plan/plan-case.ts';
 import { isWork, keyOf, type SeenCall } from './call-watch.ts';
+import type { Heal } from './case-faults.ts';
 import type { Request, Sender } from './requests.ts';
 import { type Actor, type Stage, Unplayable } from './stage.ts';
 
@@ -237,6 +239,47 @@ function* fault(stage: Stage, planned: Case<'fault'>, hooks: Hooks): Task<Perfor
   return { main: yield* job.result(), isReached: true, victim: node };
 }
 
+function* serviceFault(
+  stage: Stage,
+  planned: Case<'service-fault'>,
+  hooks: Hooks,
+): Task<Performance> {
+  const { run, faults, timing } = stage.tools;
+  const { step, fault: name, other: second } = planned;
+  const own = run.world.services?.all.get(step.service)?.callFaults;
+  if (own === undefined || !faults.knows(`${step.service}-${name}`))
+    throw new Unplayable(`the service ${step.service} has no fault ${name}`);
+  const task = yield* stage.ready(planned.main);
+  yield* hooks.begin();
+  let active: { readonly end: Task; readonly heal: Heal } | undefined;
+  const { job, seen } = yield* reach(stage, task, planned, (one) => {
+    const { text, end } = own.inject(name, step.name);
+    const heal = faults.record(
+      `${step.service}-${name}`,
+      one.call.line.node,
+      `${step.name}: ${text}`,
+    );
+    stage.marks.set(one, text);
+    active = { end: end(), heal };
+    return undefined;
+  });
+  if (seen === undefined || active === undefined)
+    return { main: yield* job.result(), isReached: false };
+  function* follow(send: Send): Task<Actor> {
+    yield* job.done.wait();
+    yield* stage.pause(timing.endlessMs);
+    const actor = yield* stage.send(yield* stage.prepare(send, otherSender(stage, send)));
+    yield* stage.pause(timing.endlessMs);
+    return actor;
+  }
+  const other = second && (yield* new Job(stage, follow(second)).result());
+  yield* active.end;
+  const main = yield* job.result();
+  yield* active.heal();
+  stage.expectAnyWork();
+  return { main, other, isReached: true, victim: seen.call.line.node };
+}
+
 /** Runs the tasks in rounds. In each round, their calls are held until `between` has returned. */
 function* inRounds<T>(
   stage: Stage,
@@ -322,6 +365,7 @@ export function perform(stage: Stage, planned: PlanCase, hooks: Hooks): Task<Per
     alone,
     stepwise,
     fault,
+    'service-fault': serviceFault,
     pair,
     serial,
     burst,

@@ -91,6 +91,7 @@ export class Stage {
   /** The calls of the nodes belong to this stage again. */
   resume(): this {
     const { calls } = this.tools;
+    calls.noted = (text) => this.note(text);
     calls.isRequestOpen = () => this.#open.size > 0;
     calls.intercept = (seen, moment) => {
       const fate = this.trap?.(seen, moment);

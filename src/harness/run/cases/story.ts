@@ -69,6 +69,11 @@ function experimentText(planned: PlanCase, name: string): string {
       return `${name} runs alone, and the data is checked between its steps`;
     case 'fault':
       return `${name} ${FAULT_TITLES[planned.fault]} ${describeStep(planned.step)}`;
+    case 'service-fault': {
+      const { step, fault, other } = planned;
+      const during = other === undefined ? '' : `, and ${other.f} runs while it lasts`;
+      return `${name} gets the fault ${step.service}-${fault} at ${describeStep(step)}${during}`;
+    }
     case 'pair': {
       const { f, variant } = planned.other;
       const again = variant === 'copy' ? 'its duplicate' : `another ${f}`;

@@ -1,8 +1,11 @@
 /** One network namespace without a way out. It forwards the allowed addresses, and records the attempts to reach any other. */
+
 import { isIP } from 'node:net';
+import { join } from 'node:path';
 import { hostPort } from '../../../base/host-port.ts';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
-import type { NetworkGuard } from '../../interfaces/sandbox.ts';
+import type { InnerNetwork, NetworkGuard } from '../../interfaces/sandbox.ts';
+import { temporaryFolder } from '../../support/bundles.ts';
 import { sourceProgram } from '../../support/source-program.ts';
 import { tryInNamespaces } from '../namespace/enter.ts';
 import { HelperProcess } from '../namespace/helper-process.ts';
@@ -15,6 +18,7 @@ import {
   elementsIn,
 } from '../real/blocking-rules.ts';
 import { carryOut, type ListenerOrder, NAME_SERVER } from './listeners.ts';
+import { serveTunnel } from './tunnel.ts';
 
 const TABLE = 'inet umpire_guard';
 const LOOPBACK = '127.0.0.1';
@@ -49,6 +53,15 @@ export interface Exit {
   readonly allowed: readonly HostAndPort[];
 }
 
+let ownTunnel: Promise<string> | undefined;
+
+/** The tunnel of `Exit` leads to the host, and an isolated harness is not there. */
+function tunnelToHarness(): Promise<string> {
+  const path = join(temporaryFolder(), 'inner-tunnel');
+  ownTunnel ??= serveTunnel(path).then(() => path);
+  return ownTunnel;
+}
+
 const addressesOfNames = new Map([['localhost', LOOPBACK]]);
 
 /** The address of an allowed host inside the namespaces. A name gets one from the range that is reserved for tests of networks. */
@@ -58,7 +71,7 @@ export function innerAddressOf(host: string): string {
   return addressesOfNames.getOrInsert(host, `198.18.${index >> 8}.${index & 255}`);
 }
 
-export class GuardedNetwork implements NetworkGuard {
+export class GuardedNetwork implements NetworkGuard, InnerNetwork {
   readonly #launcher: readonly string[];
   readonly #exit: Exit;
   /** Absent in the namespace of the harness. */
@@ -67,6 +80,7 @@ export class GuardedNetwork implements NetworkGuard {
   /** Without nftables, a connection fails because it has no route, and only names are recorded. */
   readonly #hasFilter = canFilter();
   #servesNames = false;
+  #isClosed = false;
 
   /** `launcher` runs a program in the namespace. It is empty for the namespace of the harness. */
   constructor(launcher: readonly string[], exit: Exit) {
@@ -109,6 +123,11 @@ export class GuardedNetwork implements NetworkGuard {
     await this.order({ kind: 'forward', at, tunnel, target });
   }
 
+  async lead(at: HostAndPort, target: HostAndPort): Promise<() => Promise<unknown>> {
+    await this.order({ kind: 'forward', at, tunnel: await tunnelToHarness(), target });
+    return async () => this.#isClosed || (await this.order({ kind: 'close', at }));
+  }
+
   order(order: ListenerOrder): Promise<readonly string[]> {
     return this.#helper?.carryOut(order) ?? carryOut(order);
   }
@@ -131,6 +150,7 @@ export class GuardedNetwork implements NetworkGuard {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#helper?.close();
   }
 

@@ -1,5 +1,7 @@
 /** The sockets that Umpire needs in an isolated network namespace. */
+import type { Server } from 'node:net';
 import { hostname } from 'node:os';
+import { hostPort } from '../../../base/host-port.ts';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
 import { serveNames } from './name-server.ts';
 import { forward, serveTunnel } from './tunnel.ts';
@@ -14,10 +16,13 @@ export type ListenerOrder =
       readonly tunnel: string;
       readonly target: HostAndPort;
     }
+  | { readonly kind: 'close'; readonly at: HostAndPort }
   | { readonly kind: 'tunnel'; readonly path: string }
   | { readonly kind: 'name-server' }
   | { readonly kind: 'take-names' };
 
+const forwarding = new Map<string, Server>();
+const keyOf = ({ host, port }: HostAndPort): string => hostPort(host, port);
 const askedNames = new Set<string>();
 
 function noteName(name: string): void {
@@ -32,8 +37,12 @@ export async function carryOut(order: ListenerOrder): Promise<readonly string[]>
     askedNames.clear();
     return names;
   }
-  if (order.kind === 'forward') await forward(order.at, order.tunnel, order.target);
-  else if (order.kind === 'tunnel') await serveTunnel(order.path);
+  if (order.kind === 'forward')
+    forwarding.set(keyOf(order.at), await forward(order.at, order.tunnel, order.target));
+  else if (order.kind === 'close') {
+    forwarding.get(keyOf(order.at))?.close();
+    forwarding.delete(keyOf(order.at));
+  } else if (order.kind === 'tunnel') await serveTunnel(order.path);
   else await serveNames({ host: NAME_SERVER, port: 53 }, noteName);
   return [];
 }

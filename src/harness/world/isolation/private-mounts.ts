@@ -42,6 +42,23 @@ async function bind(launcher: readonly string[], pairs: readonly string[][]): Pr
   if (pairs.length > 0) await runTool([...launcher, 'sh', '-c', BIND, 'sh', ...pairs.flat()]);
 }
 
+/** A command that binds each file over its path in a mount namespace of its own, and then replaces itself by the program that follows it. */
+export function withOwnMounts(mounts: ReadonlyMap<string, string>): string[] {
+  const script =
+    'until [ "$1" = -- ]; do mount -n --bind "$2" "$1" || exit; shift 2; done; shift; exec "$@"';
+  return [
+    'unshare',
+    '--mount',
+    '--propagation=slave',
+    'sh',
+    '-c',
+    script,
+    'sh',
+    ...[...mounts].flat(),
+    '--',
+  ];
+}
+
 /** Makes Umpire the name server, and gives the allowed names their addresses. */
 export function mountNames(
   launcher: readonly string[],

@@ -6,12 +6,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
 import type {
   AllowedAddresses,
-  NetworkGuard,
   PreparationSandbox,
   ProgramStart,
   ProjectChanges,
@@ -23,25 +22,33 @@ import { runTool } from '../namespace/link-tools.ts';
 import { asOrdinaryUser } from '../real/node-user.ts';
 import { isIsolated, outside } from './enter-isolation.ts';
 import { type Exit, GuardedNetwork } from './guarded-network.ts';
-import { hideSockets, mountNames, mountOverlay } from './private-mounts.ts';
+import { hideSockets, mountNames, mountOverlay, withOwnMounts } from './private-mounts.ts';
 import { changedSince, copyProject, isWithin, projectRootOf } from './project-copy.ts';
 import { forward } from './tunnel.ts';
 
 /**
  * Keeps the namespaces until its pipe from the harness ends. Then it kills the processes that are left in them, such as daemons. It first
- * gives the watchdogs time to stop their servers, because they also remove the shared memory.
+ * gives the watchdogs time to stop their servers, because they also remove the shared memory. A program with mounts of its own has left
+ * the mount namespace, and is recognized by the argument, which is a part of the paths of those mounts.
  */
 const HOLD = `command -v nsenter
+mark=$1
 read -r _
 list() {
   left=
   for path in /proc/[0-9]*; do
     if [ "$path" != /proc/$$ ] && [ "$path/ns/mnt" -ef /proc/$$/ns/mnt ]; then left="$left \${path#/proc/}"; fi
   done
+  for path in $(grep -lsF "$mark" /proc/[0-9]*/mountinfo); do
+    path=\${path%/*}
+    left="$left \${path#/proc/}"
+  done
   [ -n "$left" ]
 }
 for _ in 1 2 3 4; do list && sleep 1; done
 list && kill -9 $left`;
+
+const MOUNTS = 'mounts-';
 
 interface Namespaces {
   readonly pid: number;
@@ -53,13 +60,18 @@ interface Namespaces {
 
 async function holdNamespaces(
   kinds: readonly string[],
+  folder: string,
 ): Promise<Pick<Namespaces, 'pid' | 'launcher'>> {
   const needsUser = process.getuid?.() !== 0;
   const options = [...(needsUser ? ['--map-root-user'] : []), ...kinds, '--propagation=slave'];
-  const holder = spawn('unshare', [...options, 'sh', '-c', HOLD], {
-    stdio: ['pipe', 'pipe', 'ignore'],
-    detached: true,
-  });
+  const holder = spawn(
+    'unshare',
+    [...options, 'sh', '-c', HOLD, 'sh', `${basename(folder)}/${MOUNTS}`],
+    {
+      stdio: ['pipe', 'pipe', 'ignore'],
+      detached: true,
+    },
+  );
   const [nsenter] = await Promise.race([
     once(createInterface(holder.stdout), 'line'),
     once(holder, 'exit').then(() => Promise.reject(new Error('unshare has failed'))),
@@ -78,7 +90,10 @@ async function openNamespaces(folder: string, allowed: AllowedAddresses): Promis
   const exit = { tunnel, allowed: allowed.tcp };
   // The disks of nodes are mounted later, by the harness.
   if (isIsolated()) await runTool(['mount', '-n', '--make-rshared', '/']);
-  const { pid, launcher } = await holdNamespaces(isIsolated() ? ['--mount'] : ['--mount', '--net']);
+  const { pid, launcher } = await holdNamespaces(
+    isIsolated() ? ['--mount'] : ['--mount', '--net'],
+    folder,
+  );
   const ofNetwork = isIsolated() ? [] : launcher;
   // A mount of an isolated harness also appears in the sandbox.
   await mountNames(ofNetwork, folder, allowed);
@@ -164,8 +179,8 @@ export class ProjectSandbox implements PreparationSandbox {
     for (const output of outputs) mkdirSync(output, { recursive: true });
     const passed = [this.#scratch, ...outputs.map((output) => realpathSync(output))];
     if (passed.includes(root)) return;
-    const { pid, launcher } = await holdNamespaces(['--mount']);
     const folder = makeTemporaryFolder('sandbox-');
+    const { pid, launcher } = await holdNamespaces(['--mount'], folder);
     if ((await mountOverlay(launcher, { root, folder, passed, changes })) === undefined) return;
     await runAgain([
       ...launcher,
@@ -199,7 +214,8 @@ export class ProjectSandbox implements PreparationSandbox {
     const options = launcher.filter((word) => !(keepsMounts && word === '--mount'));
     // In the namespace world, a node still has to enter its own network.
     const asUser = isInNamespaces() && isIsolated() ? [] : asOrdinaryUser();
-    const entering = [...options, `--wd=${wd}`, '--', ...asUser];
+    const mounting = start.mounts === undefined ? [] : withOwnMounts(start.mounts);
+    const entering = [...options, `--wd=${wd}`, '--', ...mounting, ...asUser];
     return { command: [...entering, ...command], cwd: '/', env };
   }
 
@@ -223,7 +239,15 @@ export class ProjectSandbox implements PreparationSandbox {
     await forward(address, await this.#inwardTunnel, address);
   }
 
-  guardNode(launcher: readonly string[], gateway: string): Promise<NetworkGuard> {
+  lead(at: HostAndPort, target: HostAndPort): Promise<() => Promise<unknown>> {
+    return (this.#namespaces as Namespaces).network.lead(at, target);
+  }
+
+  makeMountFolder(): string {
+    return makeTemporaryFolder(MOUNTS, this.#folder);
+  }
+
+  guardNode(launcher: readonly string[], gateway: string): Promise<GuardedNetwork> {
     return new GuardedNetwork(launcher, (this.#namespaces as Namespaces).exit).start(gateway);
   }
 

@@ -1,29 +1,23 @@
 /** Carries TCP connections between network namespaces, through a Unix socket. The first line of a connection names its target. */
+
 import { once } from 'node:events';
-import { connect, createServer, type ListenOptions, type Socket } from 'node:net';
+import { connect, createServer, type ListenOptions, type Server, type Socket } from 'node:net';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
+import { splice } from '../../support/splice.ts';
 
 const STREAM = { allowHalfOpen: true, noDelay: true };
 /** The header has a fixed size, so that no byte of the connection is read with it. */
 const HEADER_BYTES = 300;
 
-function splice(one: Socket, other: Socket): void {
-  for (const [from, to] of [
-    [one, other],
-    [other, one],
-  ] as const) {
-    from.unref().on('error', () => to.destroy());
-    from.pipe(to);
-  }
-}
-
-async function listen(at: ListenOptions, accept: (socket: Socket) => void): Promise<void> {
-  await once(createServer(STREAM, accept).listen(at).unref(), 'listening');
+async function listen(at: ListenOptions, accept: (socket: Socket) => void): Promise<Server> {
+  const server = createServer(STREAM, accept).listen(at).unref();
+  await once(server, 'listening');
+  return server;
 }
 
 /** Makes the connections that `forward` asks for, in the network namespace of this process. */
-export function serveTunnel(path: string): Promise<void> {
-  return listen({ path }, (socket) => {
+export async function serveTunnel(path: string): Promise<void> {
+  await listen({ path }, (socket) => {
     const readHeader = (): void => {
       const header: Buffer | null = socket.read(HEADER_BYTES);
       if (header?.length !== HEADER_BYTES) return;
@@ -36,7 +30,7 @@ export function serveTunnel(path: string): Promise<void> {
 }
 
 /** Leads the connections to `at` through the tunnel, and from its other end to `target`. */
-export function forward(at: HostAndPort, tunnel: string, target: HostAndPort): Promise<void> {
+export function forward(at: HostAndPort, tunnel: string, target: HostAndPort): Promise<Server> {
   return listen(at, (socket) => {
     const other = connect({ path: tunnel, ...STREAM });
     other.write(JSON.stringify(target).padEnd(HEADER_BYTES));

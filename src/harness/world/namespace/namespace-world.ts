@@ -53,9 +53,12 @@ export class NamespaceWorld extends ChildWorld {
     const network = await NamespaceNetwork.open(length, this.options.interceptorProgram);
     this.#network = network;
     const { sandbox } = this.options;
-    for (let node = 1; sandbox !== undefined && node <= length; node++)
-      this.guards.push(await sandbox.guardNode(network.launcherFor(node), network.harnessAddress));
-    await this.startServices(this.services, network.harnessAddress);
+    for (let node = 1; sandbox !== undefined && node <= length; node++) {
+      const guard = await sandbox.guardNode(network.launcherFor(node), network.harnessAddress);
+      this.guards.push(guard);
+      this.networks.set(node, guard);
+    }
+    await this.startServices(this.services, network.harnessAddress, this.hostNames);
     const seen = Array.from({ length }, (_, index): NodeAddress => {
       const host = network.addressOf(index + 1);
       const { ports } = system;

@@ -56,7 +56,7 @@ export class ProcessWorld extends ChildWorld {
 
   protected async prepare(): Promise<{ servers: readonly ServerProcess[]; network: PeerLinks }> {
     const { cluster, system } = this.options;
-    await this.startServices(this.services, LOOPBACK);
+    await this.startServices(this.services, LOOPBACK, this.hostNames);
     const names = Object.keys(system.ports);
     const { length } = allNodesOf(system, cluster.nodes);
     const free = await findFreePorts(length * names.length);

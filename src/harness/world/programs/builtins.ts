@@ -14,6 +14,7 @@ import { perfHooks } from './performance.ts';
 import { consoleObject, processObject } from './process-object.ts';
 import { refusal, refusing, watching } from './refusals.ts';
 import { timers } from './timers.ts';
+import { connectSecurely } from './tls-client.ts';
 
 class GuestStorage<T> extends AsyncLocalStorage<T> {
   constructor(...args: []) {
@@ -57,6 +58,7 @@ const replacements: Readonly<Record<string, (real: Readonly<Record<string, unkno
     tls: (real) => ({
       ...picked(real, /^(checkServerIdentity|createSecureContext|getCiphers)$/),
       TLSSocket,
+      connect: connectSecurely,
     }),
     os: () => os,
     perf_hooks: perfHooks,

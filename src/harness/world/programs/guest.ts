@@ -8,6 +8,7 @@ import { EventEmitter } from 'node:events';
 import http from 'node:http';
 import { inspect } from 'node:util';
 import type { Prng } from '../../../base/prng.ts';
+import type { HostName } from '../../interfaces/host-name.ts';
 import { LOG_LINE_MAX } from '../../support/log-lines.ts';
 import type { FileSystem } from '../disk/file-system.ts';
 import type { Held, Machine } from '../simulation/network.ts';
@@ -35,6 +36,8 @@ export interface Surroundings extends Stage {
   readonly aliases: Aliases;
   /** Addresses by host name. */
   readonly hosts: Map<string, string>;
+  /** The names among those that stand for hosts of the outside world. */
+  readonly hostNames: Map<string, HostName>;
   /** The digests of the loaded modules, by path. */
   readonly sources: Map<string, string>;
   /** They run after the simulation. */

@@ -4,8 +4,8 @@ import https from 'node:https';
 import process from 'node:process';
 import { type Guest, guest, perGuest } from './guest.ts';
 import type { Patches } from './patches.ts';
-import { refusal } from './refusals.ts';
 import { comparingTimers } from './timers.ts';
+import { connectSecurely } from './tls-client.ts';
 
 interface Parser {
   readonly incoming?: http.IncomingMessage | null;
@@ -141,7 +141,7 @@ export function patchHttp(patches: Patches): void {
       return comparingTimers(() => addRequest.apply(this, args));
     },
   );
-  patches.method(https.Agent.prototype, 'createConnection', refusal('TLS'));
+  patches.method(https.Agent.prototype, 'createConnection', connectSecurely);
   patchParsers(patches);
   patchDateHeader(patches);
 }

@@ -142,7 +142,7 @@ export class SteppedHost implements ProgramHost {
 
   start(program: NodeProgram): void {
     this.#site.network.powerOn(this.#machine);
-    this.#stepped.start(steppedLaunchOf(program));
+    this.#stepped.start(steppedLaunchOf(program, this.#site));
   }
 
   kill(done: () => void, afterChanges?: number): void {

@@ -199,6 +199,7 @@ export class ProgramWorld extends BaseWorld implements DrivenWorld {
     yield* services.start(system.uses ?? {}, this, idsUpTo(this.#computers.length), groups);
 
     this.#addresses = this.#addresses.map((address) => this.services.addTo(address));
+    services.serving = this.#addresses.slice(0, this.#options.plan.cluster.nodes);
     const failure = this.#addresses.map(({ node }) => this.#startNode(node)).find(Boolean);
     if (failure !== undefined) throw new WorldError(failure);
   }

@@ -4,12 +4,14 @@ import { required } from '../../../base/assert.ts';
 import { now, type Task, until } from '../../../base/task.ts';
 import type {
   Address,
+  ListenerKind,
   OpenGroup,
   Orphan,
   Server,
   ServerKind,
   Users,
 } from '../../interfaces/group.ts';
+import type { HostName } from '../../interfaces/host-name.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { Primitives } from '../../interfaces/primitives.ts';
 import type { UsedServices } from '../../interfaces/used-services.ts';
@@ -20,6 +22,7 @@ import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { Computer } from './computer.ts';
 import { DatabaseHost } from './database-host.ts';
 import type { Guest } from './guest.ts';
+import { serveHostName } from './host-names.ts';
 import { hostFor, type ProgramHost } from './program-host.ts';
 import { programPrimitives } from './program-primitives.ts';
 import type { Site } from './site.ts';
@@ -72,8 +75,9 @@ class SimulatedGroup implements OpenGroup {
   readonly #options: Options;
   readonly #cores: SimulatedServiceSite;
   /** It runs the functions that talk to the servers. */
-  readonly #operator: () => Guest;
+  #operator: () => Guest;
   readonly #servers = new Map<number, SimulatedServer>();
+  readonly #listeners = new Map<number, Machine>();
 
   constructor(name: string, options: Options, cores: SimulatedServiceSite, operator: () => Guest) {
     const { site } = options;
@@ -103,18 +107,57 @@ class SimulatedGroup implements OpenGroup {
   }
 
   addServers(names: readonly string[], kind: ServerKind): Task<readonly Server[]> {
-    const { services, nodes, site } = this.#options;
     const planned = names.map((name) => this.#plan(name, kind));
     const all = planned.map(({ server }) => server);
     for (const { server, machine, makeHost } of planned) {
       const program = kind.program(server, all);
       this.#servers.set(server.node, { server, kind, machine, program, host: makeHost(program) });
-      for (const [index, caller] of nodes.entries())
-        site.network.followCalls(caller, machine, (release) =>
-          services.follow({ node: index + 1, service: this.#name, release }),
-        );
+      this.#followCalls(machine);
     }
     return now(all);
+  }
+
+  #followCalls(machine: Machine): void {
+    const { services, nodes, site } = this.#options;
+    for (const [index, caller] of nodes.entries())
+      site.network.followCalls(caller, machine, (release) =>
+        services.follow({ node: index + 1, service: this.#name, release }),
+      );
+  }
+
+  *addListener(name: string, kind: ListenerKind): Task<Server> {
+    const { site, services, print } = this.#options;
+    const { port, reader } = kind;
+    const computer = new Computer(site, {
+      name: `the service ${name}`,
+      hostname: `${name}-1`,
+      print: (line) => print(name, line),
+      onExit: ({ reason }) => services.fail(this.#name, reason),
+    });
+    const { machine } = computer;
+    const server = {
+      node: services.addServer(this.#name, name),
+      name,
+      host: machine.address,
+      port,
+    };
+    const guest = computer.startResident(process.cwd());
+    site.onSkippedTime.add((ms) => guest.skipTime(ms));
+    machine.narration = narrationOf(kind);
+    machine.reader = reader;
+    this.#operator = () => guest;
+    this.#listeners.set(server.node, machine);
+    this.#followCalls(machine);
+    yield* this.call(() => kind.listen({ host: server.host, port }));
+    return server;
+  }
+
+  addHostName(name: HostName, address: Address): Task {
+    const { site, services } = this.#options;
+    const fail = (why: string): void => services.fail(this.#name, why);
+    // All callers have the same address.
+    serveHostName(this.#cores.plugIn(name.host), { site, name, target: address.of(1), fail });
+    return now(undefined);
   }
 
   /** A server gets its machine first, because its program needs the addresses of all servers. */
@@ -221,11 +264,11 @@ class SimulatedGroup implements OpenGroup {
   }
 
   get #machines(): readonly Machine[] {
-    return Array.from(this.#servers.values(), ({ machine }) => machine);
+    return [...this.#servers.values().map(({ machine }) => machine), ...this.#listeners.values()];
   }
 
   #machineOf(node: number): Machine {
-    return this.#options.nodes[node - 1] ?? this.#server(node).machine;
+    return this.#options.nodes[node - 1] ?? this.#listeners.get(node) ?? this.#server(node).machine;
   }
 
   #server(node: number): SimulatedServer {
@@ -238,7 +281,7 @@ class SimulatedGroup implements OpenGroup {
   }
 }
 
-function narrationOf({ reader }: ServerKind): Narration | undefined {
+function narrationOf({ reader }: Pick<ServerKind, 'reader'>): Narration | undefined {
   if (reader === undefined) return undefined;
   return {
     narrator() {

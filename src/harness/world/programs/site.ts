@@ -2,6 +2,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { RandomStreams } from '../../../base/prng.ts';
+import type { HostName } from '../../interfaces/host-name.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { isInspected } from '../../support/inspector.ts';
 import { endsWithin, STEP_LIMIT_MS } from '../shared/watchdog.ts';
@@ -71,6 +72,7 @@ function withPlace(what: string): string {
 export class Site extends Stage implements Surroundings {
   readonly aliases: Aliases;
   readonly hosts = new Map<string, string>();
+  readonly hostNames = new Map<string, HostName>();
   readonly sources = new Map<string, string>();
   /** The versions of the real servers in this run. */
   readonly servers: Set<string> = new Set();

@@ -1,4 +1,5 @@
 /** Runs a user's program that is not a Node.js program on a stepped machine. */
+
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -7,11 +8,13 @@ import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { HarnessError } from '../../support/harness-error.ts';
+import { withTrustedFiles, writeTrustedFiles } from '../../support/trusted-certificates.ts';
 import {
   HOME,
   type Launch,
   LIBRARY,
   OUTPUT_FILE,
+  OWN_FOLDER,
   PRIVATE_FOLDERS,
   visiblePaths,
 } from '../stepped/launch.ts';
@@ -46,8 +49,12 @@ function digestOfFolder(folder: string): string {
     .slice(0, 12);
 }
 
-export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeProgram): Launch {
-  const given = withInherited({
+/** The programs of a machine find the certificates of the outside host names here. */
+const TRUSTED_FOLDER = `${OWN_FOLDER}/trusted`;
+
+export function steppedLaunchOf(program: NodeProgram, site?: Site): Launch {
+  const { command, environment = {}, cwd, files } = program;
+  const own = withInherited({
     HOME,
     TMPDIR: HOME,
     NODE_COMPILE_CACHE: undefined,
@@ -55,6 +62,7 @@ export function steppedLaunchOf({ command, environment = {}, cwd, files }: NodeP
     npm_config_update_notifier: 'false',
     ...environment,
   });
+  const given = site?.hostNames.size ? withTrustedFiles(`${HOME}/${TRUSTED_FOLDER}`, own) : own;
   return {
     // `env` has the library, which checks every program before it starts.
     command: ['env', '--', ...command],
@@ -108,6 +116,9 @@ export function machineFor(
       derive,
     });
     installPythonModules(machine);
+    const authorities = Array.from(site.hostNames.values(), (name) => name.credentials.authority);
+    if (authorities.length > 0)
+      writeTrustedFiles(join(machine.folder, TRUSTED_FOLDER), authorities);
     if (first.cwd !== undefined) site.projectFolder ??= digestOfFolder(first.cwd);
     return machine;
   } catch (error) {

@@ -4,14 +4,17 @@ import { join, resolve } from 'node:path';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { moduleOf, programOf } from '../../interfaces/nodes.ts';
 import type { Support } from '../../interfaces/primitives.ts';
+import type { InnerNetwork } from '../../interfaces/sandbox.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
+import { allEnded } from '../../support/all-ended.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { whyNoMount } from '../fuse/mount.ts';
 import { ModuleChannel } from '../module/channel.ts';
 import { moduleCommand } from '../module/module-command.ts';
 import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
 import { faketimeLibrary, NO_FAKETIME } from './clock-fault.ts';
+import { HostNames } from './host-names.ts';
 import { diskSupport } from './real-disks.ts';
 import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts';
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';
@@ -41,6 +44,9 @@ export interface Placement
 export abstract class ChildWorld extends RealWorld {
   override readonly services = new UsedServices();
   protected readonly options: RealWorldOptions;
+  /** By node, if each has a network of its own. */
+  protected readonly networks = new Map<number, InnerNetwork>();
+  protected readonly hostNames: HostNames;
   readonly #servers: ServerProcess[] = [];
   readonly #relays: SocketRelay[] = [];
   readonly #killAll = (): void => {
@@ -50,6 +56,7 @@ export abstract class ChildWorld extends RealWorld {
   constructor(options: RealWorldOptions, isTappedWhole: boolean) {
     super(options, isTappedWhole);
     this.options = options;
+    this.hostNames = new HostNames(options.sandbox, this.networks);
     process.on('exit', this.#killAll);
   }
 
@@ -84,6 +91,7 @@ export abstract class ChildWorld extends RealWorld {
       ...(module && { call: channels[index]?.call }),
     }));
     this.nodes = all.slice(0, cluster.nodes);
+    this.services.serving = this.nodes;
     for (const [index, { seen, ...surroundings }] of placements.entries()) {
       const self = all[index] as NodeAddress;
       const starts = new NodeStarts((start) => {
@@ -103,6 +111,7 @@ export abstract class ChildWorld extends RealWorld {
         starts,
         channel: channels[index],
         sandbox: this.options.sandbox,
+        hostNames: this.hostNames,
         onExit: (exit) => this.serverEnded(exit),
       });
       this.#servers.push(server);
@@ -112,7 +121,7 @@ export abstract class ChildWorld extends RealWorld {
 
   protected async release(): Promise<void> {
     for (const relay of this.#relays) relay.close();
-    await this.services.stop();
+    await allEnded([this.services.stop(), this.hostNames.close()]);
     process.off('exit', this.#killAll);
   }
 }

@@ -8,12 +8,15 @@ import {
   type Address,
   clockSetting,
   diskSetting,
+  type ListenerKind,
+  type Listening,
   type OpenGroup,
   type Orphan,
   type Server,
   type ServerKind,
   type Users,
 } from '../../interfaces/group.ts';
+import type { HostName } from '../../interfaces/host-name.ts';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
 import type { Injection, Primitives } from '../../interfaces/primitives.ts';
 import type { NodeControls } from '../../interfaces/running-service.ts';
@@ -26,6 +29,7 @@ import { Watchdog } from '../../support/watchdog.ts';
 import { withRefusals } from '../shared/refusing-links.ts';
 import { ASK_MS, acting, askClock, inTime } from './async-steps.ts';
 import { findFreePorts } from './free-ports.ts';
+import type { HostNames } from './host-names.ts';
 import { acceptsConnections } from './probes.ts';
 import { RealNodes } from './real-nodes.ts';
 import type { RealServer } from './real-server.ts';
@@ -66,6 +70,8 @@ export interface GroupOptions extends LinkOptions {
   readonly startContainer?: StartContainer | undefined;
   /** When the group stops, its servers leave their data below this folder. */
   readonly keptIn?: string | undefined;
+  /** Present if the world can give host names to its nodes. */
+  readonly hostNames?: HostNames | undefined;
   print(line: string): void;
 }
 
@@ -82,6 +88,7 @@ export class RealGroup implements OpenGroup {
   readonly #links: ServiceLinks;
   readonly #nodes: RealNodes;
   readonly #members = new Map<number, Member>();
+  readonly #listeners = new Map<number, Listening & Pick<ListenerKind, 'reader'>>();
   readonly #folders = new Map<string, Watchdog>();
   /** The group stops only when these have ended, so that it can release what they have made. */
   readonly #work: Promise<unknown>[] = [];
@@ -224,8 +231,25 @@ export class RealGroup implements OpenGroup {
     this.#nodes.ended(exit, () => this.#options.services.serverExited(node, reason, output));
   }
 
+  addListener(name: string, kind: ListenerKind): Task<Server> {
+    const node = this.#options.services.addServer(this.#name, name);
+    const add = (listening: Listening): Server => {
+      this.#listeners.set(node, { ...listening, reader: kind.reader });
+      return { node, name, host: LOOPBACK, port: listening.port };
+    };
+    return this.#await(kind.listen({ host: LOOPBACK, port: 0 }).then(add));
+  }
+
+  addHostName(name: HostName, address: Address, callers: readonly number[]): Task {
+    const { hostNames, services } = this.#options;
+    const links = new Map(callers.map((caller) => [caller, address.of(caller)]));
+    const fail = (why: string): void => services.fail(this.#name, why);
+    return this.#await(required(hostNames, 'a world with host names').add(name, links, fail));
+  }
+
   *addAddress(target: Server, callers: readonly number[]): Task<Address> {
-    const { reader, keepAliveMs } = this.#member(target.node).kind;
+    const { reader, keepAliveMs }: Partial<ServerKind> =
+      this.#listeners.get(target.node) ?? this.#member(target.node).kind;
     const idleMs = keepAliveMs && (yield* settled(keepAliveMs(target)));
     return yield* this.#await(this.#links.add(target, callers, { reader, idleMs }));
   }
@@ -286,6 +310,7 @@ export class RealGroup implements OpenGroup {
     this.#isStopped = true;
     await Promise.allSettled(this.#work);
     this.#links.close();
+    for (const listener of this.#listeners.values()) listener.close();
     const members = [...this.#members.values()];
     try {
       await this.#nodes.disks.retire();

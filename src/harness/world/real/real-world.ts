@@ -77,6 +77,7 @@ import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
 import { startClientProgram } from './client-program.ts';
 import { EventTail } from './event-tail.ts';
+import type { HostNames } from './host-names.ts';
 import { LagMeter } from './lag-meter.ts';
 import { LibraryClient } from './library-client.ts';
 import type { LinkProxy } from './link-proxy.ts';
@@ -261,7 +262,11 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   /** `host`: an address of the harness that all nodes reach. */
-  protected async startServices(services: UsedServices, host: string): Promise<void> {
+  protected async startServices(
+    services: UsedServices,
+    host: string,
+    hostNames?: HostNames,
+  ): Promise<void> {
     const { system, cluster } = this.#options;
     const nodes = allNodesOf(system, cluster.nodes);
     for (const node of nodes) {
@@ -274,6 +279,7 @@ export abstract class RealWorld extends BaseWorld implements World {
         world: this,
         services,
         host,
+        hostNames,
         hasClientPrograms: system.client.kind === 'command',
         keptIn: this.servicesFolder,
         print: (line) => this.print(name, line),

@@ -22,6 +22,7 @@ import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { ASSERTIONS } from './assertion-files.ts';
 import { type ClockSetting, type FakeClock, faketimeClock } from './clock-fault.ts';
+import type { HostNames } from './host-names.ts';
 import { killAfterChanges } from './kill-in-write.ts';
 import { nodeClock } from './node-clock.ts';
 import { prepareUser } from './node-user.ts';
@@ -51,6 +52,7 @@ export interface ServerProcessOptions {
   /** A command that replaces itself by the program that follows it, so that the pid stays the same. */
   readonly launcher?: readonly string[];
   readonly sandbox?: Sandbox | undefined;
+  readonly hostNames?: HostNames;
   /** The pids of the node. Default: its program and all that descend from it. */
   readonly listProcesses?: () => readonly number[];
   /** Called if the process ended without being killed by the harness. */
@@ -165,7 +167,8 @@ export class ServerProcess implements RealServer {
         [ASSERTION_FILE]: resolve(directory, ASSERTIONS),
       },
     };
-    const start = sandbox?.enclose(plain, this.dataDir) ?? plain;
+    const named = this.#options.hostNames?.giveTo(this.node, plain) ?? plain;
+    const start = sandbox?.enclose(named, this.dataDir) ?? named;
     const [command = '', ...args] = start.command;
     const child = spawn(command, args, {
       cwd: start.cwd,

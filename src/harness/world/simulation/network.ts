@@ -67,6 +67,8 @@ export interface Machine {
   /** It holds only segments between two machines that both have one. */
   readonly gate?: Gate | undefined;
   narration?: Narration | undefined;
+  /** Present if the network reads the protocol of all connections that the machine accepts. */
+  reader?: () => ReadChunk;
 }
 
 export interface NetworkOptions {
@@ -392,6 +394,7 @@ export class Network {
     this.#add(other);
     socket.pair(other);
     socket.dialledPort = port;
+    if (other.machine.reader !== undefined) this.readProtocol(other, other.machine.reader());
     const tap = this.#options.tap?.(socket.machine.name, other.machine.name, port);
     if (tap !== undefined) {
       socket.tap = (bytes) => tap.bytes('forward', bytes);

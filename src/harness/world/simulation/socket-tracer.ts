@@ -95,6 +95,7 @@ export class SocketTracer {
   #opened(dialler: Socket): void {
     const { machine, remote, network } = dialler;
     const from = this.#endpoints.get(machine);
+    if (remote.narration?.isHidden) return;
     if (machine === remote || (from === undefined && !machine.narration?.proxy)) return;
     const hop: Hop = { dialler, narrate: this.#narrator(dialler) };
     this.#hops.set(dialler, hop).set(dialler.peer as Socket, hop);

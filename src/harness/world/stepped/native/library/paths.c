@@ -9,6 +9,9 @@ static const char *const OF_HOST[] = {
   "/var/lib/libuuid/", "/etc/hosts",       "/etc/host.conf",     "/etc/hostname",
   "/etc/gai.conf",     "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/machine-id",
 };
+/* The authorities of the host, and those of the outside host names if the run has some. libcurl reads no variable. */
+#define SYSTEM_BUNDLE "/etc/ssl/certs/ca-certificates.crt"
+#define OWN_BUNDLE OWN "/trusted/bundle.pem"
 /* The real entries that a process may read about itself. */
 static const char *const OF_PROCESS[] = { "/exe", "/cwd", "/fd", "/maps", "/cmdline", "/environ" };
 
@@ -29,6 +32,7 @@ const char *pathInRun(const char *path) {
     snprintf(replaced, sizeof replaced, OWN "/root%s", path);
     return replaced;
   }
+  if (!strcmp(path, SYSTEM_BUNDLE) && sys(SYS_faccessat, AT_FDCWD, OWN_BUNDLE, F_OK) == 0) return OWN_BUNDLE;
   if (!startsWith(path, "/proc/")) return path;
   const char *name = path + strlen("/proc/");
   const char *rest = name + strcspn(name, "/");

@@ -1,0 +1,12 @@
+/** Joins two sockets. They do not keep the process alive, and an error of either ends both. */
+import type { Socket } from 'node:net';
+
+export function splice(one: Socket, other: Socket): void {
+  for (const [from, to] of [
+    [one, other],
+    [other, one],
+  ] as const) {
+    from.unref().on('error', () => to.destroy());
+    from.pipe(to);
+  }
+}
