@@ -1,10 +1,18 @@
 /** The published bugs of the benchmark. */
+import { apiBugs } from './apis.ts';
 import { applicationBugs } from './applications.ts';
 import { condaBugs } from './conda.ts';
 import { requestBugs } from './requests.ts';
 
 /** The default faults were designed with the first set in view. The others were collected afterwards. */
-export const sets = ['development', 'held-out', 'third', 'applications', 'requests'] as const;
+export const sets = [
+  'development',
+  'held-out',
+  'third',
+  'applications',
+  'requests',
+  'apis',
+] as const;
 
 /**
  * A package with an exact version. It comes from npm, or from conda-forge if it begins with `conda:`.
@@ -287,4 +295,5 @@ export const bugs: readonly Bug[] = [
   },
   ...applicationBugs,
   ...requestBugs,
+  ...apiBugs,
 ];
