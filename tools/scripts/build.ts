@@ -7,6 +7,7 @@
  *   dist/patches.json   the bugs of the zoo, as changes of those programs
  *   dist/seed.txt       the seed of the first short job, which is a hash of the sources
  *   dist/compiler/      TypeScript's compiler, for projects that have none
+ *   dist/libraries/     the libraries that a simulated run loads anew
  *   dist/report/        script and style of the report page
  *   dist/licenses.txt   licenses of the packages that were bundled; the image takes its copy from dist/server
  *   dist/sbom.cdx.json  the same packages with their versions, as a software bill of materials
@@ -28,6 +29,7 @@ import { projectRoot } from '../../src/build/installation.ts';
 import { exportedModules, moduleSources } from '../../src/build/modules.ts';
 import { NODE_NEEDED } from '../../src/build/node-version.ts';
 import { writePageAssets } from '../../src/build/page-bundle.ts';
+import { builtLibrary, SEPARATE_LIBRARIES } from '../../src/build/separate-libraries.ts';
 import { BUILT_COMPILER } from '../../src/build/typescript-project.ts';
 import { BUILT_SEED, sourcesSeed } from '../../src/build/umpire-version.ts';
 import { aimedEntries, patchesOf } from '../../src/systems/zookeeper/zoo.ts';
@@ -97,6 +99,34 @@ function withRequire({ path, text }: OutputFile): { path: string; text: string }
   return { path, text: hasHelpers ? requireForCommonJs + text : text };
 }
 
+/** They load these packages only for options that Umpire does not use. */
+const OPTIONAL_PACKAGES = [
+  'socks',
+  'snappy',
+  'kerberos',
+  'gcp-metadata',
+  '@aws-sdk/*',
+  '@mongodb-js/zstd',
+];
+
+async function buildLibraries(inputs: string[]): Promise<void> {
+  for (const name of SEPARATE_LIBRARIES) {
+    const { metafile } = await build({
+      absWorkingDir: projectRoot,
+      entryPoints: [name],
+      outfile: builtLibrary(name),
+      bundle: true,
+      platform: 'node',
+      target: 'node26',
+      format: 'cjs',
+      external: OPTIONAL_PACKAGES,
+      metafile: true,
+      logLevel: 'warning',
+    });
+    inputs.push(...Object.keys(metafile.inputs));
+  }
+}
+
 /** The compiler looks for the declarations of the language beside itself. */
 async function buildCompiler(): Promise<void> {
   const { code } = await transform(readFileSync(COMPILER, 'utf8'), { minify: true });
@@ -158,7 +188,13 @@ process.stdout.write('Building the package\n');
 // With its default, the garbage collector of esbuild and tsc takes a large part of their time.
 process.env.GOGC ??= '400';
 const inputs: string[] = [];
-await Promise.all([buildTypes(), buildExports(inputs), buildPrograms(inputs), buildCompiler()]);
+await Promise.all([
+  buildTypes(),
+  buildExports(inputs),
+  buildPrograms(inputs),
+  buildLibraries(inputs),
+  buildCompiler(),
+]);
 listLibraries([...inputs, ...writePageAssets(join(projectRoot, 'dist'))]);
 write(BUILT_SEED, sourcesSeed());
 process.stdout.write(

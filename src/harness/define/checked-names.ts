@@ -59,7 +59,7 @@ export type ServiceFault =
   | ('kill' | 'power-loss' | 'sigterm' | 'pause')
   | ('clock-bump' | 'clock-strobe' | 'clock-rate' | 'slow-disk' | 'disk-full' | 'disk-error')
   | ('read-only' | 'cancel' | 'terminate' | 'full' | 'failover' | 'stall')
-  | ('switchover' | 'lag' | 'promote');
+  | ('switchover' | 'lag' | 'promote' | 'step-down' | 'conflict');
 
 /** Carries the names of a service's `errors` for the compiler. */
 export interface OwnFaults<Own extends string> {

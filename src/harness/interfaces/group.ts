@@ -66,7 +66,18 @@ export interface OpenGroup extends Group {
 export interface Server extends HostAndPort {
   readonly node: number;
   readonly name: string;
+  /** The servers that were added together with it, as it reaches them. Default: at their own addresses. */
+  readonly peers?: readonly HostAndPort[] | undefined;
 }
+
+/** The address at which the server of a link reaches a server, and the one at which the caller does. */
+export interface AddressPair {
+  readonly ofServer: HostAndPort;
+  readonly ofCaller: HostAndPort;
+}
+
+/** Returns the bytes that one connection passes on instead of a chunk. It may keep the start of a message for later. */
+export type Translate = (chunk: Buffer, isRequest: boolean) => Buffer;
 
 export interface Address {
   /** Where one of its callers connects. */
@@ -94,6 +105,8 @@ export interface ServerKind {
   readonly clock?: ((at: HostAndPort) => Promise<number>) | undefined;
   /** Present if its protocol is known. It is called for each connection. */
   readonly reader?: (() => ReadChunk) | undefined;
+  /** Present if the servers tell their callers the addresses of servers. It is called for each connection through a link with an address of its own. */
+  readonly translator?: ((pairs: readonly AddressPair[]) => Translate) | undefined;
   /** How long a connection is idle before the server sends a keep-alive probe. */
   readonly keepAliveMs?: ((at: HostAndPort) => Promise<number | undefined>) | undefined;
   /** Returns a shell script that opens a copy of the folder `data` beside it. */

@@ -20,6 +20,7 @@ const PACKAGES = {
     conda: 'postgresql',
   },
   Redis: { apt: 'redis-server', dnf: 'redis', brew: 'redis', conda: 'redis-server' },
+  MongoDB: { brew: 'mongodb/brew/mongodb-community', conda: 'mongodb' },
   PgBouncer: { apt: 'pgbouncer', dnf: 'pgbouncer', brew: 'pgbouncer' },
   'a C compiler': { apt: 'gcc libc6-dev', dnf: 'gcc glibc-devel' },
   libfaketime: { apt: 'faketime', dnf: 'libfaketime' },

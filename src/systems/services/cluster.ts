@@ -37,12 +37,12 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
   readonly meaningOf: RunningService['meaningOf'];
   /** Present if Umpire can start a standby for it. */
   readonly failover: StandbyFailover | undefined;
+  readonly elected: ElectedRoles;
   readonly #site: ServiceSite;
   readonly #description: Description;
   readonly #password: string | undefined;
   /** The servers that hold the data. */
   readonly #peers: Server[];
-  readonly #elected: ElectedRoles;
   #pooler: Server | undefined;
   /** Its replicas, or else its standby once a failover has needed one. */
   #set: ReplicaSet | undefined;
@@ -53,7 +53,12 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
   readonly #reads: Address[] = [];
   /** The writes that a primary has acknowledged between losing its replicas and being replaced. */
   readonly #lost = { isCounting: false, count: 0, sinceNs: 0 };
+  /** The hint of an acknowledged write that a fault of a server can undo. */
+  #weakness: string | undefined;
+  /** The addresses of the further servers for the test's own code. */
+  #otherDirect: readonly HostAndPort[];
   #wasKilled = false;
+  #hasRecovered = false;
 
   static *start(site: ServiceSite, description: Description): Task<Cluster> {
     const password = site.group.place.kind === 'real' ? description.makePassword?.() : undefined;
@@ -70,20 +75,14 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     password: string | undefined,
     first: readonly Server[],
   ) {
-    const {
-      query,
-      greatestKeyQuery: greatestKey,
-      followChanges,
-      replication,
-      image,
-      role,
-    } = description;
+    const { query, greatestKeyQuery: greatestKey, followChanges, replication, image } = description;
     this.#site = site;
     this.#description = description;
     this.#password = password;
     this.#peers = [...first];
     this.#direct = first[0] as Server;
-    this.#elected = new ElectedRoles(site, first, role);
+    this.#otherDirect = first.slice(1);
+    this.elected = new ElectedRoles(site, first, description);
     this.queries = query && {
       run: (text) => this.operate((at) => query(at, text)),
       greatestKey,
@@ -101,8 +100,9 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
       find: (wanted) => this.#find(wanted),
       recover: (restarted) => this.#recover(restarted),
     };
-    site.onWrite(({ isEmpty }) => {
-      if (this.#lost.isCounting && !isEmpty) this.#lost.count++;
+    site.onWrite((write) => {
+      if (this.#lost.isCounting && !write.isEmpty) this.#lost.count++;
+      this.#weakness ??= description.weaknessOf?.(write);
     });
   }
 
@@ -110,7 +110,7 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
   *#complete(): Task {
     const { group, nodes } = this.#site;
     const { replication, pooler } = this.#description;
-    yield* within(this.#site, SET_UP_MS, this.#elected.settle(), 'none of its servers leads');
+    yield* within(this.#site, SET_UP_MS, this.elected.settle(), 'none of its servers leads');
     const fronts = [...this.#peers];
     if (replication !== undefined && replication.replicas > 0) yield* this.#replicate(replication);
     if (pooler !== undefined) {
@@ -119,6 +119,16 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
       fronts[0] = this.#pooler;
     }
     for (const front of fronts) this.#entrances.push(yield* group.addAddress(front, nodes));
+    if (this.#description.election !== undefined) yield* this.#linkTest();
+  }
+
+  /** A client learns the addresses of the servers from one of them, so even the test's own code needs links that translate them. */
+  *#linkTest(): Task {
+    const all: HostAndPort[] = [];
+    for (const server of this.#peers)
+      all.push((yield* this.#site.group.addAddress(server, [CLIENTS])).of(CLIENTS));
+    this.#direct = all[0] as HostAndPort;
+    this.#otherDirect = all.slice(1);
   }
 
   *#add(suffix: string | number, description: Description, takesFaults: boolean): Task<Server> {
@@ -229,21 +239,23 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
   }
 
   *#find(role: 'leader' | 'follower'): Task<number | undefined> {
-    if (this.#set === undefined) return (yield* this.#elected.find(role))?.node;
+    if (this.#set === undefined) return (yield* this.elected.find(role))?.node;
     return (role === 'leader' ? this.#primary : this.#set.following()[0])?.node;
   }
 
   /** Without up-to-date replicas, a final read could take a late write for a lost one. */
   *#recover(restarted: readonly number[]): Task {
     this.#wasKilled ||= restarted.length > 0;
-    yield* this.#elected.settle();
+    this.#hasRecovered = true;
+    yield* this.elected.settle();
     if (this.#set === undefined) return;
     yield* this.#set.rejoin();
     yield* this.#set.catchUp();
   }
 
   *operate<T>(run: (at: Login) => Promise<T>): Task<T> {
-    const leader = this.#set?.primary ?? (yield* this.#elected.find('leader', 0));
+    const isAlone = this.#peers.length === 1;
+    const leader = this.#set || isAlone ? this.#primary : yield* this.elected.find('leader', 0);
     if (leader === undefined) throw new Error('none of its servers leads');
     return yield* leader.operate(run);
   }
@@ -255,10 +267,11 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     const first = all[0] as Login;
     const url = urlOf(description, first, all);
     const read = this.#reads[this.#readIndexOf(node)]?.of(node);
-    const others = this.#peers.slice(1, all.length).map(({ login }) => login);
+    const others = this.#otherDirect.map((at) => loginAt(at, password));
+    const elseUrl = description.election?.readUrl(first, all) ?? url;
     return {
       url,
-      readUrl: read === undefined ? url : urlOf(description, loginAt(read, password)),
+      readUrl: read === undefined ? elseUrl : urlOf(description, loginAt(read, password)),
       host: first.host,
       port: first.port,
       password,
@@ -281,6 +294,8 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     if (hint !== undefined) notes.push({ state: 'hint', ...hint });
     if (this.#wasKilled && durabilityNote !== undefined)
       notes.push({ state: 'premise', text: durabilityNote });
+    const premise = this.#description.premise?.();
+    if (premise !== undefined) notes.push({ state: 'premise', text: premise });
     return notes;
   }
 
@@ -293,6 +308,7 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
       const text = `lost about ${counted(count, 'acknowledged write')} in a failover, because its replication is asynchronous: the promoted replica had not received them. ${replication.remedy}. If you accept such a loss, use --without ${name}-promote`;
       return { text, sinceNs };
     }
+    if (this.#hasRecovered && this.#weakness !== undefined) return { text: this.#weakness };
     return (
       this.failover?.hint(name) ?? (pooler?.hint === undefined ? undefined : { text: pooler.hint })
     );

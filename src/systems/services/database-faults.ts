@@ -10,7 +10,12 @@ import type {
 } from '../../harness/interfaces/fault-kind.ts';
 import { builtIn } from '../../harness/nemesis/faults.ts';
 import { SERVICE_START_MS } from '../../harness/nemesis/own-steps.ts';
-import { ANY, DELAY_MS, type ServiceFaultRow } from '../../harness/nemesis/service-faults.ts';
+import {
+  ANY,
+  DELAY_MS,
+  PARTITION_OF_SERVERS,
+  type ServiceFaultRow,
+} from '../../harness/nemesis/service-faults.ts';
 import type { Cluster } from './cluster.ts';
 import type { Errors } from './description.ts';
 import { errorSteps } from './error-steps.ts';
@@ -21,6 +26,8 @@ export interface DatabaseAbilities {
   /** The fault for which it gets a standby, unless it has commands for that fault. */
   readonly standbyFor?: 'failover' | 'switchover' | undefined;
   readonly hasReplicas?: boolean;
+  /** Present if its servers replace a leader that they cannot reach within this time. */
+  readonly electionMs?: number | undefined;
   readonly isInContainer: boolean;
 }
 
@@ -47,6 +54,8 @@ const WELL_KNOWN: ReadonlyMap<string, Properties> = new Map([
   ['read-only', refusing('the service refuses writes for a while')],
   ['cancel', refusing('the service cancels the statements that wait')],
   ['terminate', refusing('the service ends all sessions')],
+  ['conflict', refusing('another transaction has written the newest data, and is not committed')],
+  ['step-down', refusing('the leader of the service hands over to another server')],
   ['full', refusing('the service has no connection or no memory left')],
   [
     'failover',
@@ -107,8 +116,20 @@ const PROMOTE = withSteps(
   promotionSteps,
 );
 
+const electedFailover = (electionMs: number): ServiceFaultRow => ({
+  on: 'servers',
+  title:
+    'the leader of the service is cut off from its other servers until they have elected another',
+  tags: ['slow-steps'],
+  series: PROMOTIONS,
+  effect: (context, name) => ({
+    ...PARTITION_OF_SERVERS.effect(context, name),
+    steps: (site) => electionSteps(name, site, context, electionMs),
+  }),
+});
+
 export function databaseFaultRows(abilities: DatabaseAbilities): Map<string, ServiceFaultRow> {
-  const { errors = {}, standbyFor, hasReplicas = false, isInContainer } = abilities;
+  const { errors = {}, standbyFor, hasReplicas = false, electionMs, isInContainer } = abilities;
   const rows = new Map<string, ServiceFaultRow>();
   for (const fault of new Set([...WELL_KNOWN.keys(), ...Object.keys(errors)])) {
     const properties = WELL_KNOWN.get(fault) ?? refusing(`the service has its error ${fault}`);
@@ -136,6 +157,7 @@ export function databaseFaultRows(abilities: DatabaseAbilities): Map<string, Ser
     }
   }
   if (hasReplicas) rows.set('lag', LAG).set('promote', PROMOTE);
+  if (electionMs !== undefined) rows.set('failover', electedFailover(electionMs));
   return rows;
 }
 
@@ -159,6 +181,30 @@ function promotionSteps(name: string, site: FaultSite, { params }: FaultContext)
       if (!hasPrimary) throw new Error(`${name} has no primary`);
       return !areAllFollowing;
     },
+  };
+  return steps;
+}
+
+function electionSteps(
+  name: string,
+  site: FaultSite,
+  { victims }: FaultContext,
+  electionMs: number,
+): FaultSteps {
+  let isActive = false;
+  const steps: FaultSteps = {
+    evidence: '',
+    timeoutMs: 2 * electionMs,
+    *start() {
+      isActive = true;
+      const successor = yield* clusterOf(name, site).elected.find('leader', electionMs, victims);
+      steps.isMissed = successor === undefined;
+      steps.evidence = `${name} has elected ${successor?.name ?? 'no other server'}`;
+    },
+    *heal() {
+      isActive = false;
+    },
+    verify: () => now(isActive),
   };
   return steps;
 }

@@ -10,6 +10,7 @@ import {
   type ReadChunk,
   type ServerKind,
   type SteppedServer,
+  type Translate,
 } from '../../harness/interfaces/group.ts';
 import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
@@ -114,6 +115,17 @@ export interface Replication {
   readonly remedy: string | undefined;
 }
 
+/** What a database says whose servers elect their leader. */
+export interface Election {
+  /** The other servers replace a leader that they cannot reach within this time. */
+  readonly withinMs: number;
+  /** Returns the function that tells whether all other servers have what this leader has written until now. */
+  followersOf(leader: Login): Promise<() => Promise<boolean>>;
+  /** See `UsedService`. */
+  readonly readVariable: string;
+  readUrl(first: Login, all: readonly Login[]): string;
+}
+
 /** A program between the nodes and the primary. */
 export interface Pooler {
   /** For a violation: what the pooler changes for the application. */
@@ -181,6 +193,15 @@ export interface DatabaseDetails {
   orphanNote?(orphans: readonly Orphan[]): string | undefined;
   /** The note of a run that has killed the server, if Umpire has made it more durable than it is by default. */
   readonly durabilityNote?: string | undefined;
+  /** Returns something on which the result of the run rests. */
+  premise?(): string | undefined;
+  /** Returns a hint if a fault of the server can undo this write although it is acknowledged. */
+  weaknessOf?(write: Write): string | undefined;
+  /** See `ServerKind`. */
+  readonly translator?: ServerKind['translator'];
+  /** Runs before `setup`. `peers` has all servers, as the first reaches them. */
+  form?(first: Login, peers: readonly HostAndPort[]): Promise<unknown>;
+  readonly election?: Election;
   readonly replication?: Replication | undefined;
   readonly pooler?: Pooler | undefined;
 }
@@ -207,7 +228,7 @@ export function serverKindOf(
   fail: (why: string) => void,
 ): ServerKind {
   const { port = 8000, image, program, ping, clock, protocol, keepAliveMs } = description;
-  const { openScript, removeSharedMemory, stepped } = description;
+  const { openScript, removeSharedMemory, stepped, translator } = description;
   const login = (at: HostAndPort): Login => loginAt(at, password);
   return {
     port,
@@ -217,6 +238,7 @@ export function serverKindOf(
     ping: ping && ((at) => ping(login(at))),
     clock: clock && ((at) => clock(login(at))),
     reader: protocol && (() => guardedReaderOf(protocol, fail)),
+    translator: translator && ((pairs) => guardedTranslate(translator(pairs), fail)),
     keepAliveMs: keepAliveMs && ((at) => keepAliveMs(login(at))),
     openScript,
     removeSharedMemory,
@@ -243,6 +265,17 @@ export function guardedReaderOf(protocol: Protocol, fail: (why: string) => void)
       fail(`its \`protocol\` failed: ${messageOf(error)}`);
       read = () => plainReading([]);
       return read(bytes, isRequest);
+    }
+  };
+}
+
+function guardedTranslate(translate: Translate, fail: (why: string) => void): Translate {
+  return (chunk, isRequest) => {
+    try {
+      return translate(chunk, isRequest);
+    } catch (error) {
+      fail(`a message on its link cannot be read: ${messageOf(error)}`);
+      return chunk;
     }
   };
 }

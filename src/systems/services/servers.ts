@@ -53,10 +53,11 @@ export function* startServers(site: ServiceSite, request: ServerRequest): Task<r
 
   const logins = servers.map(({ login }) => login);
   for (const [index, server] of servers.entries())
-    yield* group.fill(
-      server,
-      async () => index === 0 && (await description.setup?.(server.login, logins)),
-    );
+    yield* group.fill(server, async () => {
+      if (index > 0) return;
+      if (description.form) await description.form(server.login, server.peers ?? logins);
+      await description.setup?.(server.login, logins);
+    });
   return servers;
 }
 

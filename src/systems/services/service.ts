@@ -130,7 +130,9 @@ export function service<Own extends string = never>(
   return {
     variable,
     showsCalls: description.protocol !== undefined,
-    readVariable: replication?.replicas ? replication.readVariable : undefined,
+    readVariable: replication?.replicas
+      ? replication.readVariable
+      : description.election?.readVariable,
     faults,
     whyNotIn(world) {
       if (world === 'namespace' && image !== undefined)
@@ -164,11 +166,13 @@ function checkedQueryOf({ query }: ServerOptions): Pick<ServerOptions, 'query'> 
 function refuseSeveralInImage({ image, replication, pooler, servers = 1 }: Description): void {
   const options = { replicas: replication?.replicas, pooler, servers: servers > 1 };
   const [option] = Object.entries(options).find(([, isGiven]) => isGiven) ?? [];
-  if (image === undefined || option === undefined) return;
-  throw new TypeError(
+  if (image !== undefined && option !== undefined) throw notWithImage(option);
+}
+
+export const notWithImage = (option: string): TypeError =>
+  new TypeError(
     `\`${option}\` cannot be combined with \`image\`. Leave \`image\` out, and install the server on this host`,
   );
-}
 
 function faultsOf(
   description: Description,
@@ -182,6 +186,7 @@ function faultsOf(
       // The sessions on a standby would be those of the pooler, which no application can close.
       standbyFor: pooler === undefined ? replication?.fault : undefined,
       hasReplicas: (replication?.replicas ?? 0) > 0,
+      electionMs: description.election?.withinMs,
       isInContainer: image !== undefined,
     }),
   ]);
@@ -200,7 +205,9 @@ function faultsOf(
     } as const;
     const kind = row.movesClock ? { ...plain, needs: [...plain.needs, ofClock] } : plain;
     if (asked === undefined)
-      return replication === undefined && hasTag(kind, 'stops') ? onlyWithFiles(kind, name) : kind;
+      return description.stepped === undefined && hasTag(kind, 'stops')
+        ? onlyWithFiles(kind, name)
+        : kind;
     const isOptional = kind.occasion === 'on-request' || kind.occasion === 'by-name';
     return isOptional ? { ...kind, occasion: hasTag(kind, 'refuses') ? 'phases' : 'always' } : kind;
   }

@@ -183,7 +183,7 @@ function createRequire(from: string | URL): AnyFunction {
   return Object.assign(require, { resolve, cache: required, main: required[main], extensions });
 }
 
-function requireModule(id: string, from = ''): unknown {
+export function requireModule(id: string, from = ''): unknown {
   if (isBuiltin(id)) {
     const name = id.replace('node:', '');
     return name === 'module' ? moduleClass() : builtin(name);

@@ -205,9 +205,11 @@ class SimulatedGroup implements OpenGroup {
 
   addAddress(target: Server): Task<Address> {
     const { network } = this.#options.site;
-    const at = { host: this.#cores.newAddress(), port: target.port };
+    // A server that tells its own address is reached at that address.
+    const isTold = this.#servers.get(target.node)?.kind.translator !== undefined;
+    const at = { host: isTold ? target.host : this.#cores.newAddress(), port: target.port };
     const moveTo = ({ node }: Server): void => network.route(at.host, this.#machineOf(node));
-    moveTo(target);
+    if (!isTold) moveTo(target);
     return now({ of: () => at, moveTo });
   }
 

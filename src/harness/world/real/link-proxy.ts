@@ -12,6 +12,7 @@
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { type AcknowledgedWrite, type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
+import type { Translate } from '../../interfaces/group.ts';
 import type { Fate } from '../../interfaces/service-calls.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';
@@ -67,6 +68,7 @@ interface Link {
   readonly follow: Follower | undefined;
   readonly gate: Gate | undefined;
   readonly tap: ConnectionTap | undefined;
+  readonly translate: Translate | undefined;
   /** A fault has ended it. Only that end reaches the two sides. */
   isSevered?: true;
   /** Nothing reaches the dialler any more. */
@@ -95,6 +97,7 @@ export class LinkProxy {
   readonly #follow: ((release: () => void) => Follower) | undefined;
   readonly #gate: ((release: () => void) => Gate) | undefined;
   readonly #tap: (() => ConnectionTap) | undefined;
+  readonly #translator: (() => Translate) | undefined;
 
   /**
    * `announces`: the dialler waits for a byte that says that the target was reached. `tap` receives each
@@ -107,6 +110,7 @@ export class LinkProxy {
       readonly tap?: () => ConnectionTap;
       readonly follow?: (release: () => void) => Follower;
       readonly gate?: ((release: () => void) => Gate) | undefined;
+      readonly translator?: (() => Translate) | undefined;
       readonly probeBytes?: Uint8Array | undefined;
       /** Default: loopback. */
       readonly host?: string;
@@ -118,6 +122,7 @@ export class LinkProxy {
     this.#tap = options.tap;
     this.#follow = options.follow;
     this.#gate = options.gate;
+    this.#translator = options.translator;
     this.#announces = options.announces;
     // Paused until the target answers, so that no byte is read before there is a place for it.
     this.#server = createServer(
@@ -290,7 +295,8 @@ export class LinkProxy {
     };
     const follow = this.#follow?.(release);
     const gate = this.#gate?.(release);
-    const link: Link = { dialler, target: undefined, pipes: {}, follow, gate, tap };
+    const translate = this.#translator?.();
+    const link: Link = { dialler, target: undefined, pipes: {}, follow, gate, tap, translate };
     this.#links.add(link);
     dialler.on('error', () => {});
     dialler.on('close', () => this.#forgetWhenOver(link));
@@ -360,7 +366,9 @@ export class LinkProxy {
         }, index * PIECE_MS);
       }
     };
-    source.on('data', (chunk: Buffer) => {
+    source.on('data', (sent: Buffer) => {
+      const chunk = link.translate?.(sent, direction === 'forward') ?? sent;
+      if (chunk.length === 0) return;
       if (link.gate === undefined) return take(chunk);
       source.pause();
       link.gate.pass(direction, chunk, (fate) => {

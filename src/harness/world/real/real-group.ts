@@ -45,6 +45,8 @@ type OnExit = (exit: Omit<ServerExit, 'time'>) => void;
 /** A server that does not run yet. */
 export interface PlacedServer extends HostAndPort {
   readonly process: RealServer;
+  /** See `Server`. */
+  readonly peers?: readonly HostAndPort[];
   /** Docker or the sandbox forwards its port, and also accepts connections while the server does not. */
   readonly isForwarded: boolean;
   /** See `RealWorldOptions`. */
@@ -129,8 +131,9 @@ export class RealGroup implements OpenGroup {
       ? this.#placeProcesses(ids, names, kind)
       : this.#placeContainer(ids[0] as number, kind));
     const members = places.map((placed, index): Member => {
-      const { host, port } = placed;
-      const server = { node: ids[index] as number, name: names[index] as string, host, port };
+      const { host, port, peers } = placed;
+      const node = ids[index] as number;
+      const server = { node, name: names[index] as string, host, port, peers };
       return this.#add({ ...placed, server, kind });
     });
     if (kind.takesFaults && cluster[diskSetting(this.#name)] === 1) {
@@ -192,9 +195,8 @@ export class RealGroup implements OpenGroup {
     for (const server of servers) {
       await sandbox?.publish(server.port);
       const peers = ids.filter((id) => id !== server.node);
-      addresses.push(
-        await this.#links.add(server, peers, { reader: undefined, idleMs: undefined }),
-      );
+      const protocol = { reader: undefined, translator: kind.translator, idleMs: undefined };
+      addresses.push(await this.#links.add(server, peers, protocol));
     }
     const movesClock = kind.takesFaults && cluster[clockSetting(this.#name)] === 1;
     return servers.map((server) => {
@@ -213,7 +215,7 @@ export class RealGroup implements OpenGroup {
         sandbox,
         onExit: (exit) => this.#ended(exit),
       });
-      return { host, port, process, isForwarded: sandbox?.sharesNetwork === false };
+      return { host, port, peers: all, process, isForwarded: sandbox?.sharesNetwork === false };
     });
   }
 
@@ -248,10 +250,10 @@ export class RealGroup implements OpenGroup {
   }
 
   *addAddress(target: Server, callers: readonly number[]): Task<Address> {
-    const { reader, keepAliveMs }: Partial<ServerKind> =
+    const { reader, translator, keepAliveMs }: Partial<ServerKind> =
       this.#listeners.get(target.node) ?? this.#member(target.node).kind;
     const idleMs = keepAliveMs && (yield* settled(keepAliveMs(target)));
-    return yield* this.#await(this.#links.add(target, callers, { reader, idleMs }));
+    return yield* this.#await(this.#links.add(target, callers, { reader, translator, idleMs }));
   }
 
   call<T>(run: () => Promise<T>): Task<T> {

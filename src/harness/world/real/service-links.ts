@@ -5,10 +5,12 @@ import { RandomStreams } from '../../../base/prng.ts';
 import { BreaksByNode } from '../../interfaces/breaks.ts';
 import {
   type Address,
+  type AddressPair,
   type Orphan,
   plainReading,
   type ReadChunk,
   type Server,
+  type ServerKind,
 } from '../../interfaces/group.ts';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
 import { isServerOfService, type Steps } from '../../interfaces/primitives.ts';
@@ -40,6 +42,7 @@ export interface LinkOptions {
 /** What the links have to know about the server behind an address. */
 export interface Protocol {
   readonly reader: (() => ReadChunk) | undefined;
+  readonly translator: ServerKind['translator'];
   /** How long a connection is idle before the server sends a keep-alive probe. */
   readonly idleMs: number | undefined;
 }
@@ -99,12 +102,14 @@ export class ServiceLinks {
     };
   }
 
-  async #open(caller: number, target: Server, { reader, idleMs }: Protocol): Promise<Route> {
+  async #open(caller: number, target: Server, protocol: Protocol): Promise<Route> {
+    const { reader, translator, idleMs } = protocol;
     const { sandbox, hasClientPrograms } = this.#options;
     const isOfNode = isOfSystem(caller);
     const proxy = new LinkProxy(target.port, {
       host: target.host,
       announces: false,
+      translator: translator && (() => translator(this.#pairsOf(caller, target))),
       ...(isOfNode && { follow: (release) => this.#follow(caller, reader?.(), release) }),
     });
     const host = isOfNode ? this.#options.host : LOOPBACK;
@@ -112,6 +117,17 @@ export class ServiceLinks {
     this.#routes.push(route);
     if (!isOfNode || hasClientPrograms) await sandbox?.open(route.at);
     return route;
+  }
+
+  /** A server reaches itself without a link. */
+  #pairsOf(caller: number, server: Server): AddressPair[] {
+    const targets = new Map(this.#routes.map(({ target }) => [target.node, target]));
+    const seenBy = (viewer: number, other: Server): HostAndPort =>
+      this.#routesOf(viewer).find(({ target }) => target.node === other.node)?.at ?? other;
+    return Array.from(targets.values(), (other) => ({
+      ofServer: seenBy(server.node, other),
+      ofCaller: seenBy(caller, other),
+    }));
   }
 
   #fail({ message }: Error): void {

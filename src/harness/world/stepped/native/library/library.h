@@ -85,6 +85,7 @@ int64_t randomMagnitude(int64_t least, int doublings);
 void beginProcess(void);
 void beginServing(bool isAccepting);
 void chooseInterruption(void);
+void findMutexFunctions(void);
 void countAllocation(size_t size);
 void countCall(bool isOfFile);
 long interrupt(void);

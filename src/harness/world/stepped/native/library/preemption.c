@@ -4,10 +4,13 @@
  * be counted exactly. An interpreter with a global lock hands it over if its holder is interrupted for long enough.
  */
 #include "library.h"
+#include <pthread.h>
 
 enum { MOST_COMPARISONS = 64, MOST_CALLS = 8, ALLOCATION_DOUBLINGS = 12 };
 /* A thread that has allocated so often without waiting has used about so much time. This also lets others end a loop of polling. */
 enum { LONG_ALLOCATIONS = 1 << 22, LONG_US = 200000 };
+/* The same for mutexes. A loop that waits for another thread may call nothing else. */
+enum { LONG_LOCKS = 1 << 16, LONG_LOCKS_US = 4000 };
 /* Threads count as concurrent for so long after one has followed another. */
 enum { CONCURRENT_US = 50000 };
 /* Interpreters hand over their lock after about 5 ms. */
@@ -16,6 +19,7 @@ enum { LEAST_HANDOVER_US = 6000, HANDOVER_WITHIN_US = 10 };
 /* The running thread is interrupted when one of these counts reaches 0. */
 static int comparisonsLeft;
 static int callsLeft;
+static int locksLeft = LONG_LOCKS;
 static int allocationsLeft = LONG_ALLOCATIONS;
 static int allocationsGiven = LONG_ALLOCATIONS;
 /* The most allocations that a thread has recently made between two waits. */
@@ -61,6 +65,7 @@ void chooseInterruption(void) {
   int choice = randomBelow(4);
   int used = allocationsGiven - allocationsLeft;
   comparisonsLeft = callsLeft = 0;
+  locksLeft = LONG_LOCKS;
   allocationsGiven = allocationsLeft = LONG_ALLOCATIONS;
   if (!isServing || shared->isUndisturbed) return;
   /* A power of two hardly ever changes if a count is slightly different. */
@@ -77,7 +82,10 @@ void chooseInterruption(void) {
 
 /* A thread that computes is interrupted for up to 24 ms. After a call, or as a process, it is interrupted for up to 4 ms. */
 long interrupt(void) {
-  if (allocationsLeft > 0) {
+  if (locksLeft == 0) {
+    useProcessor(LONG_LOCKS_US);
+    sleepFor(LONG_LOCKS_US);
+  } else if (allocationsLeft > 0) {
     sleepFor(randomMagnitude(60, 6));
   } else if (allocationsGiven == LONG_ALLOCATIONS) {
     useProcessor(LONG_US);
@@ -117,4 +125,27 @@ REPLACES int memcmp(const void *left, const void *right, size_t size) {
 
 void countAllocation(size_t size) {
   if (size < LARGE_BYTES && --allocationsLeft == 0) syscall(CALL_INTERRUPT);
+}
+
+static typeof(pthread_mutex_lock) *nextLock;
+static typeof(pthread_mutex_trylock) *nextTrylock;
+
+/* Call it before the process has a second thread. The lookup may call an allocator that takes a mutex, which then has no effect. */
+void findMutexFunctions(void) {
+  nextLock = NEXT(pthread_mutex_lock);
+  nextTrylock = NEXT(pthread_mutex_trylock);
+}
+
+static void countLock(void) {
+  if (isServing && --locksLeft == 0) syscall(CALL_INTERRUPT);
+}
+
+REPLACES int pthread_mutex_lock(pthread_mutex_t *mutex) {
+  countLock();
+  return nextLock ? nextLock(mutex) : 0;
+}
+
+REPLACES int pthread_mutex_trylock(pthread_mutex_t *mutex) {
+  countLock();
+  return nextTrylock ? nextTrylock(mutex) : 0;
 }

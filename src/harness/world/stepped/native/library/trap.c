@@ -223,4 +223,5 @@ __attribute__((constructor)) static void begin(void) {
   sys(SYS_rt_sigprocmask, SIG_SETMASK, &ME->mask, NULL, sizeof ME->mask);
   /* This looks up the program's `free` now. After a failed lookup of the program, `dlsym` would call `free` itself. */
   free(NULL);
+  findMutexFunctions();
 }

@@ -1,0 +1,98 @@
+/** Runs the queries of invariants on MongoDB. */
+import type { Db, Document, MongoClient } from 'mongodb';
+import { messageOf } from '../../base/thrown.ts';
+import { QueryError, type QueryResult } from '../../harness/interfaces/invariant.ts';
+import { resultOf } from '../../harness/interfaces/query-results.ts';
+import type { Connection } from '../../harness/interfaces/running-service.ts';
+import type { Login } from './description.ts';
+import { codeNameOf, driver, lease, userDatabases, withClient } from './mongodb-client.ts';
+
+/** A fault can cause these errors. */
+const OF_FAULT =
+  /^(Interrupted\w*|Not(Writable)?Primary\w*|PrimarySteppedDown|ShutdownInProgress|Cursor(NotFound|Killed)|QueryPlanKilled|LockTimeout|NotYetInitialized|\w*TimeLimit\w*)$/;
+const FORM = "a function, or an object such as { collection: 'orders', pipeline: [] }";
+
+/** The server has rejected the query itself. */
+function asQueryError(error: unknown): unknown {
+  const name = codeNameOf(error);
+  if (name === undefined || OF_FAULT.test(name)) return error;
+  return new QueryError(messageOf(error), { cause: error });
+}
+
+function checked(query: object): { readonly collection: string; readonly pipeline: Document[] } {
+  const { collection, pipeline, ...others } = query as Document;
+  const isWhole = typeof collection === 'string' && Array.isArray(pipeline);
+  if (!isWhole || Object.keys(others).length > 0)
+    throw new QueryError(`a query of MongoDB is ${FORM}`);
+  if (pipeline.some((stage) => stage?.$out ?? stage?.$merge))
+    throw new QueryError('its pipeline must not write with $out or $merge');
+  return { collection, pipeline };
+}
+
+/** The queries of one run. MongoDB returns no documents from a collection that does not exist, so a wrong name would pass in silence. */
+export class MongodbQueries {
+  readonly #database: string;
+  readonly #existing = new Set<string>();
+  readonly #missing = new Set<string>();
+  #hasData = false;
+
+  constructor(database: string) {
+    this.#database = database;
+  }
+
+  async #open(client: MongoClient): Promise<Db> {
+    if (!this.#hasData) {
+      const names = (await userDatabases(client)).map(({ databaseName }) => databaseName);
+      this.#hasData = names.includes(this.#database);
+      if (!this.#hasData && names.length > 0)
+        throw new QueryError(
+          `it reads the empty database ${this.#database}, but the data is in ${names.join(' and ')}. Set \`database\` of mongodb(), or MONGO_INITDB_DATABASE in a Compose file`,
+        );
+    }
+    return client.db(this.#database);
+  }
+
+  async connect(at: Login): Promise<Connection> {
+    const { client, release } = await lease(at);
+    try {
+      return { client: await this.#open(client), close: release };
+    } catch (error) {
+      release();
+      throw error;
+    }
+  }
+
+  async aggregate(at: Login, query: object): Promise<Document[]> {
+    const { collection: name, pipeline } = checked(query);
+    return await withClient(at, async (client) => {
+      const db = await this.#open(client);
+      if (!this.#existing.has(name)) {
+        const found = await db.listCollections({ name }, { nameOnly: true }).toArray();
+        (found.length > 0 ? this.#existing : this.#missing).add(name);
+      }
+      return await db.collection(name).aggregate(pipeline).toArray();
+    }).catch((error: unknown) => {
+      throw asQueryError(error);
+    });
+  }
+
+  /** For the result of the run. */
+  premise(): string | undefined {
+    const names = [...this.#missing.difference(this.#existing)];
+    if (names.length === 0) return undefined;
+    return `never had the collection ${names.join(' or ')}, so its invariant saw no document. Check the name`;
+  }
+}
+
+/** Runs a command of `followDocuments`, which is in Extended JSON. Each document of the result is a row with one column of that form. */
+export async function runText(at: Login, text: string): Promise<QueryResult> {
+  if (!text.startsWith('{"$db":')) throw new QueryError(`a query of MongoDB is ${FORM}`);
+  const { EJSON } = driver().BSON;
+  const { $db, ...command } = EJSON.parse(text);
+  const documents = await withClient(at, async (client) =>
+    'find' in command
+      ? await client.db($db).runCursorCommand(command).toArray()
+      : [await client.db($db).command(command)],
+  );
+  return resultOf(documents.map((one) => EJSON.stringify(one)));
+}
