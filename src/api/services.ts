@@ -26,6 +26,7 @@ export type { MigrateOptions } from '../systems/services/migration.ts';
 export type { Migration } from '../systems/services/migration-result.ts';
 export type { MigrationTarget } from '../systems/services/migration-run.ts';
 export { type MongodbOptions, mongodb } from '../systems/services/mongodb.ts';
+export { type MysqlFault, type MysqlOptions, mysql } from '../systems/services/mysql.ts';
 export type { PoolerOption } from '../systems/services/pgbouncer.ts';
 export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
 export { type RedisOptions, redis } from '../systems/services/redis.ts';

@@ -19,6 +19,12 @@ const PACKAGES = {
     brew: 'postgresql@17',
     conda: 'postgresql',
   },
+  MariaDB: {
+    apt: 'mariadb-server',
+    dnf: 'mariadb-server',
+    brew: 'mariadb',
+    conda: 'mysql-server mysql-client',
+  },
   Redis: { apt: 'redis-server', dnf: 'redis', brew: 'redis', conda: 'redis-server' },
   MongoDB: { brew: 'mongodb/brew/mongodb-community', conda: 'mongodb' },
   PgBouncer: { apt: 'pgbouncer', dnf: 'pgbouncer', brew: 'pgbouncer' },

@@ -20,7 +20,7 @@ import { type Description, type Login, loginAt, type Replication, urlOf } from '
 import { ElectedRoles } from './elected.ts';
 import { StandbyFailover } from './failover.ts';
 import { ReplicaSet } from './replica-set.ts';
-import { type Server, startServers, within } from './servers.ts';
+import { restartServer, type Server, startServers, within } from './servers.ts';
 
 const SET_UP_MS = 120_000;
 /** The run goes on without a standby that needs longer. */
@@ -188,7 +188,13 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
 
   *#standbys(replication: Replication): Task<ReplicaSet> {
     if (this.#set !== undefined) return this.#set;
-    yield* this.#primary.operate(async (at) => await replication.allowStandby?.(at));
+    const allowed = yield* this.#primary.operate(
+      async (at) => await replication.allowStandby?.(at),
+    );
+    if (allowed?.needsRestart) {
+      yield* restartServer(this.#site.world, this.#primary.node);
+      yield* this.#site.awaitServer(this.#primary.node);
+    }
     const standby = yield* this.#add('standby', this.#description, false);
     this.#set = yield* this.#follow(replication, [this.#primary, standby], STANDBY_MS);
     this.#peers.push(standby);

@@ -56,6 +56,8 @@ const WELL_KNOWN: ReadonlyMap<string, Properties> = new Map([
   ['terminate', refusing('the service ends all sessions')],
   ['conflict', refusing('another transaction has written the newest data, and is not committed')],
   ['step-down', refusing('the leader of the service hands over to another server')],
+  ['deadlock', refusing('the service rolls back a transaction in a deadlock')],
+  ['lock-timeout', refusing('statements time out while they wait for locked rows')],
   ['full', refusing('the service has no connection or no memory left')],
   [
     'failover',

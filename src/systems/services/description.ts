@@ -99,9 +99,9 @@ export interface Replication {
   /** See `UsedService`. */
   readonly readVariable: string;
   /** Prepares a running primary for its first standby. It rejects if the settings allow none. */
-  allowStandby?(at: Login): Promise<unknown>;
-  /** Makes a running server a replica. It drops its own data. */
-  follow(at: Login, primary: HostAndPort): Promise<unknown>;
+  allowStandby?(at: Login): Promise<{ readonly needsRestart: boolean }>;
+  /** Makes a running server a replica. It drops its own data. The server reaches its primary at `primary`, and the harness at `source`. */
+  follow(at: Login, primary: HostAndPort, source: Login): Promise<unknown>;
   /** True if `follow` takes effect only with the next start. */
   readonly restartsToFollow: boolean;
   promote(at: Login): Promise<unknown>;

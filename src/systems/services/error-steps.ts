@@ -4,9 +4,9 @@ import { sleep, type Task } from '../../base/task.ts';
 import { failureMessageOf, isBug } from '../../base/thrown.ts';
 import type { FaultContext, FaultSteps } from '../../harness/interfaces/fault-kind.ts';
 import type { World } from '../../harness/interfaces/world.ts';
-import { SIGTERM_GRACE_MS } from '../../harness/nemesis/faults.ts';
 import { SERVICE_START_MS } from '../../harness/nemesis/own-steps.ts';
 import type { CommandsAt, ErrorCommands, ServerAddress } from './description.ts';
+import { restartServer } from './servers.ts';
 
 /** How long a fault that acts only once waits for a running statement or a session. */
 const SEARCH_MS = 500;
@@ -74,9 +74,7 @@ export function errorSteps(
   }
   function* restart(): Task {
     steps.timeoutMs = SERVICE_START_MS;
-    const node = victims[0] as number;
-    yield* world.inject({ action: 'kill', node, graceMs: SIGTERM_GRACE_MS, isForced: true });
-    yield* world.inject({ action: 'start', node });
+    yield* restartServer(world, victims[0] as number);
   }
   const steps: FaultSteps = {
     evidence: `${name} ${whyMissed}`,

@@ -3,16 +3,11 @@
  * Each version of a row has its own place and transaction, so one list of versions shows what is new and what is gone.
  */
 import type { Task } from '../../base/task.ts';
-import type {
-  Cells,
-  ListChanges,
-  Queries,
-  RowChange,
-} from '../../harness/interfaces/running-service.ts';
+import type { ListChanges, Queries, RowChange } from '../../harness/interfaces/running-service.ts';
+import { updateVersions, type VersionedTable } from './row-versions.ts';
 
 /** Of a table that is larger at the start, only the rows that the run has written are followed. */
 const SMALL_BYTES = 1 << 20;
-const CANDIDATES_MAX = 100;
 
 const TABLES = `SELECT oid::regclass::text, lower(relname), pg_relation_size(oid) > ${SMALL_BYTES},
     (SELECT coalesce(json_agg(attname), '[]') FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
@@ -23,13 +18,10 @@ const TABLES = `SELECT oid::regclass::text, lower(relname), pg_relation_size(oid
 /** Each transaction before this one had ended when the query began. */
 const HORIZON = 'txid_snapshot_xmin(txid_current_snapshot()) % 4294967296';
 
-interface Table {
+interface Table extends VersionedTable {
   readonly sql: string;
   readonly name: string;
   readonly isLarge: boolean;
-  readonly keyColumns: readonly string[];
-  /** By version. */
-  readonly rows: Map<string, { readonly key: string; readonly cells: Cells }>;
   /** The horizon of its last query. */
   horizon: string | undefined;
 }
@@ -44,46 +36,12 @@ function queryOf({ sql, isLarge, horizon }: Table, index: number, start: string)
     FROM ONLY ${sql} umpire_row WHERE ${isSince(isLarge ? start : undefined)}`;
 }
 
-const equalCells = (one: Cells, other: Cells): number =>
-  Object.keys(one).filter((column) => one[column] === other[column]).length;
-
-/** Gives the table its present versions. Without a primary key, a new version continues the most similar one that is gone. */
-function update(
-  table: Table,
-  versions: readonly string[],
-  recent: Readonly<Record<string, Cells>>,
-): RowChange[] {
-  const { keyColumns, sql, rows } = table;
-  const present = new Set(versions);
-  const gone = new Map<string, Cells>();
-  for (const [version, { key, cells }] of rows) {
-    if (present.has(version)) continue;
-    gone.set(key, cells);
-    rows.delete(version);
-  }
-  const keyOf = (version: string, cells: Cells): string => {
-    if (keyColumns.length > 0) return JSON.stringify(keyColumns.map((column) => cells[column]));
-    const candidates = [...gone].slice(0, CANDIDATES_MAX);
-    candidates.sort(([, one], [, other]) => equalCells(other, cells) - equalCells(one, cells));
-    return candidates[0]?.[0] ?? version;
-  };
-  const changes: RowChange[] = [];
-  for (const [version, cells] of Object.entries(recent)) {
-    if (rows.has(version)) continue;
-    const key = keyOf(version, cells);
-    rows.set(version, { key, cells });
-    changes.push({ table: sql, key, before: gone.get(key), after: cells });
-    gone.delete(key);
-  }
-  for (const [key, before] of gone) changes.push({ table: sql, key, before, after: undefined });
-  return changes;
-}
-
 export function* followRows(query: Queries['run']): Task<ListChanges> {
   const start = (yield* query(`SELECT ${HORIZON}`)).rows[0]?.[0] as string;
   const tables = (yield* query(TABLES)).rows.map(
     ([sql = '', name = '', isLarge, keyColumns = '']): Table => ({
       sql,
+      title: sql,
       name,
       isLarge: isLarge === 't',
       keyColumns: JSON.parse(keyColumns),
@@ -99,7 +57,7 @@ export function* followRows(query: Queries['run']): Task<ListChanges> {
     return results.flatMap(([index, horizon, versions = '', recent = '']) => {
       const table = read[Number(index)] as Table;
       table.horizon = horizon;
-      return update(table, versions.split(' '), JSON.parse(recent));
+      return updateVersions(table, versions.split(' '), JSON.parse(recent));
     });
   }
   yield* list(new Set());

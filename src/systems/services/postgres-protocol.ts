@@ -4,6 +4,7 @@ import type { CallMeaning } from '../../harness/interfaces/service-calls.ts';
 import { type Parser, viewOf, type Want } from '../../harness/messages/wire-tap/stream-parser.ts';
 import { mayStoreData } from '../../harness/support/service-files.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
+import { isCertainlyRead, sqlMeaningOf } from './sql-meaning.ts';
 
 /** The rest of a longer message is skipped. */
 const HEAD_BYTES = 4096;
@@ -14,47 +15,11 @@ const VERSION = 3;
 const COLUMN_BYTES = 18;
 /** The `application_name` of the harness's own sessions. */
 export const OWN_NAME = 'umpire';
-/** These statements change no data, unless they have a sign of a write or call a function. */
-const READ =
-  /^(select|with|values|table|show|set|reset|begin|start|rollback|discard|deallocate|(un)?listen|$)/i;
-const SIGN_OF_WRITE = /\b(insert|update|delete|merge|into|prepared)\b|;|--|\/\*/i;
-/** The name in front of each opening parenthesis. */
-const CALLED = /(?<![\w$".\P{ASCII}])[\w$".\P{ASCII}]+(?=\s*\()/gu;
-const CALLS_NO_WRITE =
-  /^(select|from|join|where|and|or|not|in|on|as|by|any|all|exists|values|over|filter|using|array|cast|coalesce|count|sum|min|max|avg|now|lower|upper|(array|jsonb?|string)_agg)$/i;
 const VALUES = /'[^']*'|\$?\d+/g;
 
-function isCertainlyRead(sql: string): boolean {
-  const bare = sql
-    .replace(/^(\s|--.*\n|\/\*[^*/]*\*\/)*/, '')
-    .trimEnd()
-    .replace(/;$/, '');
-  const called = bare.match(CALLED) ?? [];
-  return (
-    READ.test(bare) && !SIGN_OF_WRITE.test(bare) && called.every((one) => CALLS_NO_WRITE.test(one))
-  );
-}
-
-const CONTROL =
-  /^(begin|start|set|show|reset|rollback|savepoint|release|discard|deallocate|(un)?listen)\b[^;]*;?$|^;?$/i;
-/** The same as `SET`. Some drivers send it on each new connection. */
-const SETTING = /^select (pg_catalog\.)?set_config\([^();]*\);?$/i;
-const COMMIT = /^(commit|end)\b/i;
 const LITERAL = /'(?:[^']|'')*'|(?<![\w"])\$?\d+(?:\.\d+)?/g;
-/** Its length depends on the data. */
-const LIST = /\?(?:::\w+)?(?:, ?\?(?:::\w+)?)+/g;
-const ROWS = /\(\?\)(?:, ?\(\?\))+/g;
-const TABLE = /\b(?:from|join|into|(?<!(?:for|do|key) )update) (?:only )?(?:"?\w+"?\.)?"?(\w+)/gi;
-
-/** A statement that names no table, such as the call of a function, may touch any data. */
-export function postgresMeaningOf(sql: string): CallMeaning {
-  const name = sql.replace(LITERAL, '?').replace(LIST, '?').replace(ROWS, '(?)');
-  if (CONTROL.test(name) || SETTING.test(name)) return { name, effect: 'control', data: [] };
-  if (COMMIT.test(name)) return { name, effect: 'commit', data: [] };
-  const tables = Array.from(name.matchAll(TABLE), ([, table = '']) => table.toLowerCase());
-  if (isCertainlyRead(sql)) return { name, effect: 'read', data: tables };
-  return { name, effect: 'write', data: tables.length === 0 ? undefined : tables };
-}
+export const postgresMeaningOf = (sql: string): CallMeaning =>
+  sqlMeaningOf(sql.replace(LITERAL, '?'), sql);
 
 /** `length`: the field with which the message begins, if the caller has taken it. */
 export function* readBody(length?: Uint8Array): Generator<Want, Buffer, Uint8Array> {

@@ -1,7 +1,8 @@
-/** Runs the queries of invariants in one read-only session, which is opened again after a fault has ended it. */
+/** Runs the queries of invariants in one read-only session. */
 import type { QueryResult } from '../../harness/interfaces/invariant.ts';
 import type { Login } from './description.ts';
 import { Session, textOf } from './postgres-session.ts';
+import { inOneSession } from './query-session.ts';
 
 /** A query never waits long for a lock, because it would then block the application's statements behind it. */
 const SETTINGS = `SET default_transaction_read_only = on; SET statement_timeout = 0; SET lock_timeout = '1s'`;
@@ -18,23 +19,12 @@ export const GREATEST_KEY_SQL = `SELECT coalesce(max(substring(query_to_xml(
 export function postgresQueries(
   database: () => string,
 ): (at: Login, sql: string) => Promise<QueryResult> {
-  let session: Session | undefined;
-  let previous: Promise<unknown> = Promise.resolve();
-
-  async function opened(at: Login): Promise<Session> {
-    if (session?.isClosed === false) return session;
-    session = undefined;
-    const fresh = new Session(at);
-    await fresh.open(database());
-    const error = await fresh.query(SETTINGS);
+  async function open(at: Login): Promise<Session> {
+    const session = new Session(at);
+    await session.open(database());
+    const error = await session.query(SETTINGS);
     if (error !== undefined) throw new Error(textOf(error));
-    session = fresh;
-    return fresh;
+    return session;
   }
-  return (at, sql) => {
-    const result = previous.then(async () => await (await opened(at)).select(sql));
-    // The caller gets the error. The next query only waits for its turn.
-    previous = result.catch(() => {});
-    return result;
-  };
+  return inOneSession(open, (session, sql) => session.select(sql));
 }

@@ -1,16 +1,11 @@
 /** The commands that make a living PostgreSQL server answer with errors, or late. */
 import { counted } from '../../base/counted.ts';
-import { messageOf } from '../../base/thrown.ts';
 import type { HostAndPort } from '../../harness/interfaces/node-address.ts';
 import type { CommandsAt, ErrorCommands, Errors } from './description.ts';
+import { takingAllSessions } from './full-sessions.ts';
 import { OWN_NAME } from './postgres-protocol.ts';
 import { REQUIRE_HOT_STANDBY } from './postgres-replication.ts';
 import { inSession, OTHERS, runStatements, Session, textOf } from './postgres-session.ts';
-
-const TOO_MANY = /too many clients/;
-const SESSIONS_MAX = 1000;
-/** A client may take the place of its ended session before the fault does. */
-const FILL_ROUNDS = 3;
 
 /** A statement is over too soon to meet it. So the tables are locked for a moment, and the statements wait. */
 const lockTables = (
@@ -82,7 +77,21 @@ export function postgresRefusals(database: () => string): Errors {
       'statement',
     ),
     terminate: ending(`SELECT pg_terminate_backend(pid) FROM ${OTHERS}`, 'has ended', 'session'),
-    full: (at) => takingAllSessions(at, database()),
+    full: (at) =>
+      takingAllSessions({
+        tooMany: /too many clients/,
+        async open() {
+          const session = new Session(at);
+          await session.open(database());
+          return session;
+        },
+        async endOthers(session) {
+          await session.query(`SELECT pg_terminate_backend(pid) FROM ${OTHERS}`);
+          const count = session.rowCount;
+          if (count > 0) await session.query('SELECT pg_sleep(0.02)');
+          return count;
+        },
+      }),
   };
 }
 
@@ -121,47 +130,5 @@ function stallingCommits(at: HostAndPort, database: string): ErrorCommands {
       const { rowCount } = await runStatements(at, database, question);
       return rowCount === 0 ? undefined : 'commits wait for a standby';
     },
-  };
-}
-
-/** A pool that has its connections would notice nothing, so the sessions of the nodes are ended. */
-function takingAllSessions(at: HostAndPort, database: string): ErrorCommands {
-  const held: Session[] = [];
-  let isHealed = false;
-  /** Resolves with the server's error, if it has no place left. */
-  const takeOne = async (): Promise<string | undefined> => {
-    const session = new Session(at);
-    try {
-      await session.open(database);
-    } catch (error) {
-      if (TOO_MANY.test(messageOf(error))) return messageOf(error);
-      throw error;
-    }
-    if (isHealed) session.close();
-    else held.push(session);
-    return undefined;
-  };
-  const takeAll = async (): Promise<string | undefined> => {
-    while (held.length < SESSIONS_MAX) {
-      const error = await takeOne();
-      if (error !== undefined || isHealed) return error;
-    }
-    throw new Error(`it accepts more than ${SESSIONS_MAX} sessions`);
-  };
-  return {
-    async start() {
-      for (let round = 0; round < FILL_ROUNDS; round++) {
-        await takeAll();
-        await held[0]?.query(`SELECT pg_terminate_backend(pid) FROM ${OTHERS}`);
-        if (!held[0]?.rowCount) break;
-        await held[0].query('SELECT pg_sleep(0.02)');
-      }
-      return undefined;
-    },
-    async heal() {
-      isHealed = true;
-      for (const session of held.splice(0)) session.close();
-    },
-    trial: takeAll,
   };
 }

@@ -49,11 +49,12 @@ export function postgresReplication(replicas: number, waitsForReplica: boolean):
     fault: 'failover',
     readVariable: 'DATABASE_READ_URL',
     restartsToFollow: true,
-    allowStandby(at) {
+    async allowStandby(at) {
       const changes = Object.entries(REPLICATION_SETTINGS).map(
         ([name, value]) => `ALTER SYSTEM SET ${name} = '${value}'`,
       );
-      return run(at, REQUIRE_HOT_STANDBY, REQUIRE_SENDERS, ...changes, 'SELECT pg_reload_conf()');
+      await run(at, REQUIRE_HOT_STANDBY, REQUIRE_SENDERS, ...changes, 'SELECT pg_reload_conf()');
+      return { needsRestart: false };
     },
     countSessions: async (at) => Number(await run(at, `SELECT count(*) FROM ${OTHERS}`)),
     endSessions: async (at) =>

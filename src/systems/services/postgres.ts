@@ -1,7 +1,7 @@
 /** PostgreSQL as a service that an application under test uses. */
 
 import type { ServiceFault } from '../../harness/define/checked-names.ts';
-import { type Orphan, PRELOAD } from '../../harness/interfaces/group.ts';
+import { PRELOAD } from '../../harness/interfaces/group.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import { checkOptionsBy } from '../../harness/support/arguments.ts';
 import { installAdvice } from '../../harness/support/install-advice.ts';
@@ -19,6 +19,7 @@ import {
   type ServerOptions,
 } from './description.ts';
 import { MigratedData, type MigrateOptions, migrateRules } from './migration.ts';
+import { orphanNoteOf, type Remedies } from './orphan-notes.ts';
 import { POOLER, type PoolerOption, pgbouncer, pooledOrphanNoteOf } from './pgbouncer.ts';
 import { followRows } from './postgres-changes.ts';
 import { postgresMigrator } from './postgres-dump.ts';
@@ -113,15 +114,11 @@ const askClockMs = (at: Login): Promise<number> =>
 /** The details of an error have rows, and so does a failed statement of a dump. */
 const LOG_WITHOUT_ROWS = { log_error_verbosity: 'terse', log_min_error_statement: 'panic' };
 
-const REMEDY =
-  'By default PostgreSQL notices a dead client only after two hours. Set tcp_keepalives_idle: 10 in `settings` of postgres(), and in production';
-
-function orphanNoteOf(orphans: readonly Orphan[], maxConnections: number): string | undefined {
-  if (orphans.some(({ holdsLocks }) => holdsLocks))
-    return `still keeps the locks of a node that lost its power. ${REMEDY}. idle_in_transaction_session_timeout: '10s' also frees the locks of a transaction`;
-  if (orphans.length < maxConnections / 2) return undefined;
-  return `still keeps ${orphans.length} of its ${maxConnections} connections for nodes that lost their power. ${REMEDY}`;
-}
+const REMEDIES: Remedies = {
+  ofSessions:
+    'By default PostgreSQL notices a dead client only after two hours. Set tcp_keepalives_idle: 10 in `settings` of postgres(), and in production',
+  ofTransactions: "idle_in_transaction_session_timeout: '10s'",
+};
 
 /**
  * After a kill, the pid in the lock file may belong to another process. SIGTERM becomes the fast shutdown that service managers use,
@@ -216,7 +213,7 @@ export function postgres(
     orphanNote: (orphans) =>
       pooler
         ? pooledOrphanNoteOf(orphans)
-        : orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
+        : orphanNoteOf(orphans, Number(settings.max_connections ?? 100), REMEDIES),
     stepped: {
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
       installScript: installScript(mayReplicate),

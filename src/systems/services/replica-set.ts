@@ -104,7 +104,7 @@ export class ReplicaSet {
     try {
       yield* this.#awaitCatchUp(next);
       yield* this.#promote(next);
-      yield* old.operate((at) => this.#replication.follow(at, { host, port }));
+      yield* old.operate((at) => this.#replication.follow(at, { host, port }, next.login));
     } finally {
       yield* holdWrites(false);
     }
@@ -149,7 +149,9 @@ export class ReplicaSet {
     const { host, port } = this.#addresses.replication.of(node);
     const read = this.#addresses.reads[this.#replicas.indexOf(server)];
     read?.moveTo(this.#primary);
-    yield* server.operate((at) => this.#replication.follow(at, { host, port }));
+    yield* server.operate((at) =>
+      this.#replication.follow(at, { host, port }, this.#primary.login),
+    );
     if (this.#replication.restartsToFollow) {
       yield* world.inject({ action: 'kill', node });
       yield* world.inject({ action: 'start', node });

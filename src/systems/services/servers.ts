@@ -2,7 +2,8 @@
 
 import { all, race, sleep, type Task } from '../../base/task.ts';
 import type { Server as GroupServer } from '../../harness/interfaces/group.ts';
-import type { ServiceSite } from '../../harness/interfaces/running-service.ts';
+import type { NodeControls, ServiceSite } from '../../harness/interfaces/running-service.ts';
+import { SIGTERM_GRACE_MS } from '../../harness/nemesis/faults.ts';
 import { type Description, type Login, loginAt, serverKindOf } from './description.ts';
 
 export interface Server extends GroupServer {
@@ -69,6 +70,12 @@ export function* tryToAsk<T>(
 ): Task<T | undefined> {
   const asked = server.operate((at) => Promise.try(ask, at).catch(() => undefined));
   return (yield* race(asked, sleep(site.world, ANSWER_MS))) ?? undefined;
+}
+
+/** Shuts the server down as an operator would, and starts it again. */
+export function* restartServer(world: Pick<NodeControls, 'inject'>, node: number): Task {
+  yield* world.inject({ action: 'kill', node, graceMs: SIGTERM_GRACE_MS, isForced: true });
+  yield* world.inject({ action: 'start', node });
 }
 
 /** False if a fault keeps the server down or paused. */

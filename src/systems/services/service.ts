@@ -76,7 +76,10 @@ export const DATABASE_RULES: Readonly<Record<keyof CommonServiceOptions | 'repli
 };
 
 /** The options of a database that it passes on to `service`. */
-export const commonOptionsOf = ({ image, faults }: CommonServiceOptions): CommonServiceOptions => ({
+export const commonOptionsOf = <Own extends string = never>({
+  image,
+  faults,
+}: CommonServiceOptions<Own>): CommonServiceOptions<Own> => ({
   ...(image !== undefined && { image }),
   ...(faults !== undefined && { faults }),
 });

@@ -242,6 +242,7 @@ static long performOnMachine(long number, union word *words) {
     case FACCESSAT2:
     case FCHMODAT2:
     case IO_URING_SETUP:
+    case SYS_io_setup:
     case SYS_copy_file_range:
     case SYS_pidfd_send_signal:
     case SYS_pkey_alloc:
