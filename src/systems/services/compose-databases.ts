@@ -1,11 +1,13 @@
 /** The databases that Umpire knows in a Compose file. */
 import type { ComposeDatabase } from '../../harness/interfaces/compose-database.ts';
 import type { ComposeService } from '../../harness/world/container/compose/compose-file.ts';
+import { composeMysql } from './compose-mysql.ts';
 import { composePostgres } from './compose-postgres.ts';
 import { type DatabaseKind, databaseKindOf } from './compose-recognition.ts';
 import { composeRedis } from './compose-redis.ts';
 
 const DATABASES: Readonly<Record<DatabaseKind, (service: ComposeService) => ComposeDatabase>> = {
+  mysql: composeMysql,
   postgres: composePostgres,
   redis: composeRedis,
 };

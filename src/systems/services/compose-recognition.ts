@@ -24,6 +24,11 @@ const SIGNS = {
     server: /^(\S*\/)?postgres(\s|$)/,
     data: /^\/var\/lib\/postgresql(\/data)?\/?$/,
   },
+  mysql: {
+    image: /^(mysql|mysql-server|mariadb|percona|percona-server)$/,
+    server: /^(\S*\/)?(mysqld|mariadbd)(\s|$)/,
+    data: /^\/var\/lib\/mysql\/?$/,
+  },
 } satisfies Record<string, Signs>;
 
 export type DatabaseKind = keyof typeof SIGNS;

@@ -1,5 +1,8 @@
 /** The test file that `umpire init` writes for a web application. Its user adds the requests and an invariant. */
 
+import type { DatabaseKind } from '../../../systems/services/compose-recognition.ts';
+import { DATABASES } from './databases.ts';
+
 /** A test file, and what `init` says about it. */
 export interface ProjectTest {
   readonly text: string;
@@ -7,13 +10,13 @@ export interface ProjectTest {
   readonly found: string;
   /** What the user has to do before the first run. */
   readonly steps: readonly string[];
-  /** The application keeps its data in PostgreSQL or Redis. */
+  /** The application keeps its data in a database that Umpire knows. */
   readonly hasDatabase: boolean;
 }
 
-const INVARIANTS = `  invariants: {
+const invariantsWith = (example: string): string => `  invariants: {
     // Say what must be true of the data. The test cannot pass without an invariant. For example:
-    // 'each order is stored once': { exactlyOnce: 'SELECT id FROM orders' },
+    // 'each order is stored once': { exactlyOnce: ${example} },
   },`;
 
 const CHECK = `  // Replace this with a check of the responses: see docs/reference/checkers.md in the package.
@@ -28,12 +31,12 @@ export interface Application {
   readonly system: readonly string[];
   /** The names that they need from `umpire/services`. */
   readonly imports: readonly string[];
-  /** Invariants need PostgreSQL. */
-  readonly hasPostgres: boolean;
+  readonly databases: readonly DatabaseKind[];
 }
 
-export function applicationTest({ system, imports, hasPostgres }: Application): string {
-  const checker = hasPostgres ? '' : "import { checkStats } from 'umpire/checker';\n";
+export function applicationTest({ system, imports, databases }: Application): string {
+  const main = databases.map((kind) => DATABASES[kind].main).find(Boolean);
+  const checker = main ? '' : "import { checkStats } from 'umpire/checker';\n";
   const services =
     imports.length === 0 ? '' : `import { ${imports.join(', ')} } from 'umpire/services';\n`;
   return `// Tests your application under faults: npx umpire test
@@ -51,7 +54,7 @@ export const workload = defineWorkload(system, {
     // order: { method: 'POST', path: '/orders', body: (id) => ({ id }) },
     home: { path: '/', outcome: () => 'ok' },
   },
-${hasPostgres ? INVARIANTS : CHECK}
+${main ? invariantsWith(main.example) : CHECK}
 });
 `;
 }

@@ -116,11 +116,13 @@ export async function composeTest(
   const databases = Object.entries(file.services).filter(
     ([name, one]) => !nodes.includes(name) && !isJob(file, name) && databaseKindOf(one),
   );
-  const hasPostgres = databases.some(([, one]) => databaseKindOf(one) === 'postgres');
+  const kinds = databases.flatMap(([, one]) => databaseKindOf(one) ?? []);
   const names = databases.map(([name]) => name).join(', ');
   return {
     text:
-      names === '' ? connectingTest(system) : applicationTest({ system, imports: [], hasPostgres }),
+      names === ''
+        ? connectingTest(system)
+        : applicationTest({ system, imports: [], databases: kinds }),
     found: `the nodes are ${nodes.join(', ')}${names && `, with their data in ${names}`}`,
     steps,
     hasDatabase: databases.length > 0,

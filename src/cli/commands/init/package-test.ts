@@ -6,6 +6,7 @@ import { messageOf } from '../../../base/thrown.ts';
 import { UsageError } from '../../../jobs/summary/errors.ts';
 import type { ProjectTest } from './application-test.ts';
 import { commandTest } from './command-test.ts';
+import { DATABASES, databasesOf } from './databases.ts';
 
 const texts = z.record(z.string(), z.string()).default({});
 const manifestSchema = z.object({
@@ -16,10 +17,6 @@ const manifestSchema = z.object({
 });
 type Manifest = z.infer<typeof manifestSchema>;
 
-const POSTGRES_PACKAGE =
-  /^(pg|postgres|pg-promise|pg-boss|slonik|graphile-worker|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/;
-const REDIS_PACKAGE =
-  /^(redis|ioredis|iovalkey|bull|bullmq|bee-queue|@redis\/client|@keyv\/redis)$/;
 /** Names that mean "apply all migrations", the most specific first. Other scripts may undo one, or name a real server. */
 const MIGRATION_SCRIPTS = [
   'db:migrate:deploy',
@@ -38,7 +35,7 @@ const MIGRATION_TOOLS: Readonly<Record<string, string>> = {
   'knexfile.ts': 'npx knex migrate:latest',
 };
 /** Umpire sets these for each node, so the script's values must not replace them. */
-const OWN_VARIABLES = ['HOST', 'PORT', 'DATABASE_URL', 'REDIS_URL'];
+const OWN_VARIABLES = ['HOST', 'PORT', ...Object.values(DATABASES).map(({ variable }) => variable)];
 const PLAIN_WORDS = /^[\w\s./:=@,+-]+$/;
 
 function readManifest(path: string): Manifest {
@@ -84,9 +81,9 @@ function nodeCommandOf(
 }
 
 /** Prisma brings its own driver, so only its schema names the database. */
-function hasPrismaOnPostgres(folder: string): boolean {
+function prismaSchemasOf(folder: string): string[] {
   const schema = join(folder, 'prisma/schema.prisma');
-  return existsSync(schema) && /provider\s*=\s*"postgres(ql)?"/.test(readFileSync(schema, 'utf8'));
+  return existsSync(schema) ? [readFileSync(schema, 'utf8')] : [];
 }
 
 function migrationOf({ scripts }: Manifest, folder: string): string | undefined {
@@ -104,14 +101,11 @@ export function packageTest(path: string): ProjectTest | undefined {
   const folder = dirname(path);
   const { command = 'npm start', environment = {} } = nodeCommandOf(manifest, 'start', []) ?? {};
   const packages = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies });
-  const hasPostgres =
-    packages.some((name) => POSTGRES_PACKAGE.test(name)) || hasPrismaOnPostgres(folder);
   return commandTest({
     command,
     environment,
-    hasPostgres,
+    databases: databasesOf('npm', packages, prismaSchemasOf(folder)),
     migrate: migrationOf(manifest, folder),
-    hasRedis: packages.some((name) => REDIS_PACKAGE.test(name)),
     steps: 'build' in manifest.scripts ? ['npm run build'] : [],
   });
 }

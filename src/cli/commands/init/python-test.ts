@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import type { ProjectTest } from './application-test.ts';
 import { commandTest } from './command-test.ts';
+import { databasesOf } from './databases.ts';
 import {
   findApplication,
   isVirtualEnvironment,
@@ -18,11 +19,7 @@ import { pythonDependencies } from './python-dependencies.ts';
 export const PYTHON_FILES = ['manage.py', 'pyproject.toml', 'requirements.txt', 'Pipfile'];
 
 const ENVIRONMENTS = ['.venv', 'venv', 'env'];
-const POSTGRES_PACKAGE = /^(psycopg2?(-.*)?|asyncpg|aiopg|pg8000|postgres(ql)?(-.*)?)$/;
-const REDIS_PACKAGE = /^(redis|aioredis|valkey|rq|arq|django-rq|(django|flask|channels)-redis)$/;
 const QUEUE_PACKAGE = /^(celery|rq|django-rq|arq|dramatiq|huey)$/;
-const DJANGO_ON_POSTGRES =
-  /^[^#\n]*django\.(db\.backends\.postgresql|contrib\.gis\.db\.backends\.postgis)/m;
 const BIND = '--bind $HOST:$PORT';
 const HOST_AND_PORT = '--host $HOST --port $PORT';
 
@@ -101,11 +98,12 @@ export function pythonTest(folder: string): ProjectTest | undefined {
   return commandTest({
     command: `${python} ${serve}`,
     environment: application?.isInSrc === true ? { PYTHONPATH: 'src' } : {},
-    hasPostgres:
-      packages.some((name) => POSTGRES_PACKAGE.test(name)) ||
-      sources.some(({ text }) => DJANGO_ON_POSTGRES.test(text)),
+    databases: databasesOf(
+      'python',
+      packages,
+      sources.map(({ text }) => text),
+    ),
     migrate: migrate && `${python} ${migrate}`,
-    hasRedis: packages.some((name) => REDIS_PACKAGE.test(name)),
     steps,
   });
 }

@@ -7,8 +7,10 @@
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -44,6 +46,12 @@ __attribute__((constructor)) static void start(void) {
 
 int accept(int fd, __SOCKADDR_ARG address, socklen_t *size) {
   int accepted = NEXT(accept)(fd, address, size);
+  if (accepted >= 0) takeTurn();
+  return accepted;
+}
+
+int accept4(int fd, __SOCKADDR_ARG address, socklen_t *size, int flags) {
+  int accepted = NEXT(accept4)(fd, address, size, flags);
   if (accepted >= 0) takeTurn();
   return accepted;
 }
@@ -100,4 +108,18 @@ int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time, str
   /* The program has computed its deadline a moment ago. */
   int64_t us = (usOf(time) - usOf(&now) + 999) / 1000 * 1000;
   return waited(NEXT(clock_nanosleep)(clock, flags, time, rest), us);
+}
+
+/* The kernel would take a deadline on the fixed clock for a time long ago. Deadlines on the monotonic clock are much smaller. */
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *deadline) {
+  if (deadline->tv_sec < START_SECONDS) return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, deadline);
+  if (deadline->tv_sec > INT32_MAX) return pthread_cond_clockwait(condition, mutex, CLOCK_REALTIME, deadline);
+  struct timespec now;
+  clock_gettime(CLOCK_REALTIME, &now);
+  int64_t us = (usOf(deadline) - usOf(&now) + 999) / 1000 * 1000;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  int64_t endUs = usOf(&now) + (us > 0 ? us : 0);
+  int result = pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, &(struct timespec){ endUs / 1000000, endUs % 1000000 * 1000 });
+  waited(result != ETIMEDOUT, us);
+  return result;
 }

@@ -98,11 +98,18 @@ static bool hasImage(ino_t inode) {
   return sys(SYS_faccessat, AT_FDCWD, path, F_OK) == 0;
 }
 
+/* The process has asked for a mapping whose writes need no flush. */
+bool seeksPersistentMemory;
+
 /* Only shared and writable mappings of files come here. */
 long doMmap(union word *words) {
   static char path[PATH_MAX];
   int fd = words[4].number;
   struct stat file;
+  if ((words[3].number & MAP_TYPE) == MAP_SHARED_VALIDATE && words[3].number & MAP_SYNC) {
+    seeksPersistentMemory = true;
+    return -EOPNOTSUPP;
+  }
   bool isFirst = sys(SYS_fstat, fd, &file) == 0 && isOnDisk(&file) && !hasImage(file.st_ino);
   if (isFirst) askHarness(DISK, MAPPED, file.st_ino, path, readPathOf(fd, path));
   return callAt(GATE, SYS_mmap, &words->number);

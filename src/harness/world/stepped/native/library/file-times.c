@@ -8,7 +8,7 @@
 static const int64_t FIXED_SECONDS = 1767139200;
 static const int64_t NS_PER_SECOND = 1000000000;
 /* The number of the real device differs between runs. */
-enum { DISK_NUMBER = 1 };
+enum { DISK_NUMBER = 1, MEMORY_NUMBER = 2 };
 
 static struct fileTimes *timesOf(const struct stat *file) {
   static struct fileTimes ofHost;
@@ -64,6 +64,8 @@ long doStat(int folder, const char *path, struct stat *file, int flags) {
   file->st_ctim = shown(times->changed);
   if (isRemoved(file)) file->st_nlink = 0;
   if (file->st_dev == shared->disk) file->st_dev = DISK_NUMBER;
+  /* Such a program also stops flushing a file that is on the same device as /dev/shm. The simulated disk only happens to be mounted there. */
+  if (seeksPersistentMemory && path && strcmp(path, HOME) == 0) file->st_dev = MEMORY_NUMBER;
   return 0;
 }
 

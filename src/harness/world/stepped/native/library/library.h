@@ -244,6 +244,7 @@ long doGetdents(int fd, char *bytes, size_t room);
 bool isOnDisk(const struct stat *file);
 void countChange(void);
 long doFsync(int fd, bool isDataOnly);
+extern bool seeksPersistentMemory;
 long doMmap(union word *words);
 long doMsync(uintptr_t address, size_t size, int flags);
 long doFtruncate(int fd, off_t size);
