@@ -49,7 +49,6 @@ export const moduleSources = (): Readonly<Record<string, string>> => ({
   'interceptor-main': 'src/harness/world/namespace/interceptor-main.ts',
   'listeners-main': 'src/harness/world/isolation/listeners-main.ts',
   'module-main': 'src/harness/world/module/module-main.ts',
-  'mysql-driver': 'src/systems/services/mysql-driver.ts',
   'node-worker': 'src/systems/maelstrom/node-worker.ts',
   'own-code-main': 'src/jobs/test-file/own-code-main.ts',
   'spec-file-worker': 'src/cli/commands/spec/spec-file-worker.ts',

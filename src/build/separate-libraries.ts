@@ -1,9 +1,9 @@
-/** The libraries that are not part of the bundles, because each simulated run needs an instance of its own. The package has each as one file. */
+/** The libraries that are not part of the bundles, because a simulated run loads them when it needs them. The package has each as one file. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { isBuilt, projectRoot } from './installation.ts';
 
-export const SEPARATE_LIBRARIES = ['mongodb'] as const;
+export const SEPARATE_LIBRARIES = ['mongodb', 'mysql2/promise'] as const;
 
 export type SeparateLibrary = (typeof SEPARATE_LIBRARIES)[number];
 

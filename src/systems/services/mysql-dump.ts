@@ -100,7 +100,7 @@ async function databaseOf(
 async function accountsOf(session: Session): Promise<string[]> {
   const creations: string[] = [];
   const grants: string[] = [];
-  const listing = `/*!80017 SET print_identified_with_as_hex = ON */; SELECT User, Host FROM ${OWN_ACCOUNTS} ORDER BY 1, 2`;
+  const listing = `${PLAIN_MODE} /*!80017 , print_identified_with_as_hex = ON */; SELECT User, Host FROM ${OWN_ACCOUNTS} ORDER BY 1, 2`;
   for (const [user = '', host = ''] of await session.rows(listing)) {
     // A role of MariaDB has no host.
     const account = host === '' ? quotedName(user) : `${quotedName(user)}@${quotedName(host)}`;

@@ -56,7 +56,7 @@ fi`;
 
 /**
  * Its arguments are flags of the server, and override those that it adds. MySQL would offer TLS, which most of its clients prefer, and
- * which would hide their statements.
+ * which would hide their statements. A thread of InnoDB may wait in a busy loop for another that allocates memory.
  */
 export const startScript = (flags: readonly string[]): string => `${installScript(flags)}
 [ -e "$data/${APP}" ] || set -- --init-file="$home/${FIRST_STATEMENTS}" "$@"
@@ -69,7 +69,7 @@ else
   [ ! -e "$data/master.info" ] || set -- --read-only "$@"
 fi
 set -- --no-defaults --datadir="$data" --tmpdir="$home/tmp" --socket= --pid-file=server.pid --relay-log=relay --skip-name-resolve "$@"
-[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec "$server" "$@"
+[ -z "$${PRELOAD}" ] || UMPIRE_BUSY_WAITS=1 LD_PRELOAD=$${PRELOAD} exec "$server" "$@"
 exec "$server" "$@"`;
 
 export const openScript = (

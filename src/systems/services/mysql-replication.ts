@@ -88,7 +88,7 @@ async function promote(session: Session): Promise<void> {
       : 0;
   }
   await session.results(
-    `STOP REPLICA; RESET REPLICA ALL; /*!80000 RESET PERSIST */; ${setReadOnly(false)}`,
+    `STOP REPLICA; RESET REPLICA ALL; ${setReadOnly(false)} /*!80000 , PERSIST read_only = 0 */`,
   );
 }
 

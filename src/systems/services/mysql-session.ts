@@ -1,12 +1,11 @@
 /** The harness's own connections to a MySQL or MariaDB server. */
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
 import type { Connection, FieldPacket } from 'mysql2/promise';
-import { bundleFolder } from '../../build/installation.ts';
+import { fileOfLibrary } from '../../build/separate-libraries.ts';
+import { outside } from '../../harness/world/programs/guest.ts';
+import { sharedLibrary } from '../../harness/world/programs/own-library.ts';
 import type { Login } from './description.ts';
 import { OWN_NAME, textOfValue } from './mysql-packets.ts';
 
-type Driver = typeof import('./mysql-driver.ts');
 export type RawRow = readonly (Buffer | null)[];
 
 export interface RawResult {
@@ -22,12 +21,13 @@ export const OTHERS = `information_schema.PROCESSLIST WHERE COMMAND NOT IN ('Dae
   AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user') AND IS_USED_LOCK(CONCAT('${OWN_NAME} ', ID)) IS NULL`;
 const NO_SUCH_SESSION = 1094;
 
-let driver: Driver | undefined;
+let driver: typeof import('mysql2/promise') | undefined;
 
-/** A simulation cannot wait for `import()`, so this is synchronous. Call it before a simulated program needs the driver. */
-export function loadDriver(): Driver {
-  const path = bundleFolder ? join(bundleFolder, 'mysql-driver.js') : 'mysql2/promise';
-  driver ??= createRequire(import.meta.url)(path) as Driver;
+/** All runs can share one instance, because it keeps no state outside of its connections. */
+function loadDriver(): NonNullable<typeof driver> {
+  driver ??= sharedLibrary(outside(() => fileOfLibrary('mysql2/promise'))) as NonNullable<
+    typeof driver
+  >;
   return driver;
 }
 

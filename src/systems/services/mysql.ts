@@ -30,7 +30,7 @@ import { GREATEST_KEY_SQL, mysqlQueries } from './mysql-queries.ts';
 import { mysqlRefusals } from './mysql-refusals.ts';
 import { mysqlReplication } from './mysql-replication.ts';
 import { runScript } from './mysql-script.ts';
-import { askValue, inSession, loadDriver } from './mysql-session.ts';
+import { askValue, inSession } from './mysql-session.ts';
 import { orphanNoteOf, type Remedies } from './orphan-notes.ts';
 import {
   type CommonServiceOptions,
@@ -184,10 +184,6 @@ export function mysql(
       await logIn(at);
     },
   });
-  const start: typeof described.start = (site) => {
-    loadDriver();
-    return described.start(site);
-  };
   // MySQL lets only an administrator create triggers, which a migration may do.
-  return migrated.addTo({ ...described, start }, { ...serverWith(true), ...details, image });
+  return migrated.addTo(described, { ...serverWith(true), ...details, image });
 }

@@ -64,7 +64,8 @@ long doStat(int folder, const char *path, struct stat *file, int flags) {
   file->st_ctim = shown(times->changed);
   if (isRemoved(file)) file->st_nlink = 0;
   if (file->st_dev == shared->disk) file->st_dev = DISK_NUMBER;
-  /* Such a program also stops flushing a file that is on the same device as /dev/shm. The simulated disk only happens to be mounted there. */
+  /* Such a program also stops flushing a file that is on the same device as /dev/shm. The simulated disk only happens to be mounted there.
+   */
   if (seeksPersistentMemory && path && strcmp(path, HOME) == 0) file->st_dev = MEMORY_NUMBER;
   return 0;
 }

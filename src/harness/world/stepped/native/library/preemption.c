@@ -28,6 +28,8 @@ static int usualAllocations;
 /* The process has used a connection. Its start is not interrupted, because its counts depend on where the program is installed. */
 static bool isServing;
 static bool hasAccepted;
+/* A thread may wait for another in a loop without any call. That loop would never end if the other were interrupted while it computes. */
+static bool hasBusyWaits;
 static int lastThread;
 static int64_t concurrentUntilUs;
 
@@ -46,6 +48,7 @@ void beginProcess(void) {
 void beginServing(bool isAccepting) {
   if (!isServing || (isAccepting && !hasAccepted)) beginFreshHeap();
   if (!isServing) allocationsGiven = allocationsLeft = LONG_ALLOCATIONS;
+  if (!isServing) hasBusyWaits = getenv("UMPIRE_BUSY_WAITS") != NULL;
   isServing = true;
   hasAccepted |= isAccepting;
 }
@@ -75,7 +78,7 @@ void chooseInterruption(void) {
   lastThread = ME->tid;
   /* A first process with one thread usually only starts others, or has nobody to race with. */
   if (!isThreaded() && ME->pid == shared->slots[0].pid) return;
-  if (choice == 0) callsLeft = 1 + randomBelow(MOST_CALLS);
+  if (choice == 0 || (choice > 1 && hasBusyWaits)) callsLeft = 1 + randomBelow(MOST_CALLS);
   else if (choice > 1 && isThreaded()) allocationsGiven = allocationsLeft = chooseAllocations();
   else if (choice > 1) comparisonsLeft = 1 + randomBelow(MOST_COMPARISONS);
 }
