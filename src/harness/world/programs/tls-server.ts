@@ -1,10 +1,11 @@
 /**
  * The server's side of TLS 1.3 (RFC 8446) for one simulated connection. OpenSSL cannot do this job: it needs the real event loop, and its
- * random bytes would differ in a replay. This server has one cipher and one curve, which all clients offer. It protects nothing.
+ * random bytes would differ in a replay. This server has one cipher, which all clients offer. It protects nothing.
  */
 import {
   createCipheriv,
   createDecipheriv,
+  createECDH,
   createHash,
   createHmac,
   createPrivateKey,
@@ -36,7 +37,7 @@ const Message = {
 } as const;
 const Extension = { protocols: 16, versions: 43, keyShare: 51 } as const;
 const [TLS_1_2, TLS_1_3] = [0x0303, 0x0304];
-const [AES_128_GCM_SHA256, X25519, ECDSA_P256_SHA256] = [0x1301, 0x001d, 0x0403];
+const [AES_128_GCM_SHA256, ECDSA_P256_SHA256] = [0x1301, 0x0403];
 const CIPHER = 'aes-128-gcm';
 const TAG_BYTES = 16;
 const RECORD_BYTES = 16_384;
@@ -152,13 +153,31 @@ function parseHello(hello: Buffer): { sessionId: Buffer; extensions: Map<number,
 /** The server's key for the exchange is fixed: the prefix of PKCS 8 for X25519, and 32 bytes. */
 const EXCHANGE_KEY = Buffer.from(`302e020100300506032b656e04220420${'55'.repeat(32)}`, 'hex');
 
-function exchange(clientShare: Buffer): { share: Buffer; secret: Buffer } {
+type Exchange = (clientShare: Buffer) => { share: Buffer; secret: Buffer };
+
+const exchangeByX25519: Exchange = (clientShare) => {
   const privateKey = createPrivateKey({ key: EXCHANGE_KEY, format: 'der', type: 'pkcs8' });
   const key = { kty: 'OKP', crv: 'X25519', x: clientShare.toString('base64url') };
   const secret = diffieHellman({ privateKey, publicKey: createPublicKey({ key, format: 'jwk' }) });
   const { x = '' } = createPublicKey(privateKey).export({ format: 'jwk' });
   return { share: Buffer.from(x, 'base64url'), secret };
-}
+};
+
+const exchangeOn =
+  (curve: string): Exchange =>
+  (clientShare) => {
+    const own = createECDH(curve);
+    own.setPrivateKey(EXCHANGE_KEY.subarray(-32));
+    return { share: own.getPublicKey(), secret: own.computeSecret(clientShare) };
+  };
+
+/** By the number of the group. A client usually sends a key only for the group that its host's settings prefer. */
+const EXCHANGES = new Map([
+  [0x001d, exchangeByX25519],
+  [0x0017, exchangeOn('prime256v1')],
+  [0x0018, exchangeOn('secp384r1')],
+  [0x0019, exchangeOn('secp521r1')],
+]);
 
 export class TlsServer {
   readonly #credentials: Credentials;
@@ -221,11 +240,13 @@ export class TlsServer {
   /** Sends all of the server's handshake, and returns the keys of the client. */
   #respond(clientHello: Buffer): { handshake: Keys; data: Keys } | undefined {
     const { sessionId, extensions } = parseHello(clientHello);
-    const clientShare = entriesOf(extensions.get(Extension.keyShare) ?? NOTHING).get(X25519);
+    const shares = entriesOf(extensions.get(Extension.keyShare) ?? NOTHING);
+    const [group = 0, clientShare] = [...shares].find(([one]) => EXCHANGES.has(one)) ?? [];
+    const exchange = EXCHANGES.get(group);
     const protocols = extensions.get(Extension.protocols);
-    if (clientShare === undefined || protocols?.includes(HTTP) === false) {
+    if (!clientShare || !exchange || protocols?.includes(HTTP) === false) {
       this.#events.unsupported(
-        clientShare ? 'HTTP/2' : 'TLS before version 1.3, or without X25519',
+        clientShare ? 'HTTP/2' : 'TLS before version 1.3, or without a key for a usual curve',
       );
       return undefined;
     }
@@ -241,7 +262,7 @@ export class TlsServer {
       vector(
         2,
         extension(Extension.versions, number(TLS_1_3, 2)),
-        extension(Extension.keyShare, extension(X25519, share)),
+        extension(Extension.keyShare, extension(group, share)),
       ),
     );
     const secret = nextSecret(hmac(ZEROS, ZEROS), shared);
