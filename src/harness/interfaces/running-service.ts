@@ -37,6 +37,8 @@ export interface RunningService<Access = unknown, Controls = unknown> {
   readonly queryCalls?: RunningService['queryObject'];
   /** Present if it lists its changes without queries. */
   readonly listChanges?: ListChanges;
+  /** True if it is about to give the nodes more work. */
+  isBusy?(): boolean;
   /** Present if it has faults for a single call. The cases try them at each of its steps. */
   readonly callFaults?: CallFaults;
   /** Present if the text of a call shows more than its name. */

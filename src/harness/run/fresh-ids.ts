@@ -5,7 +5,7 @@
 
 import { INITIAL_ID } from '../../checker/input/initial-state.ts';
 import { isReading, operationsOf } from '../interfaces/workload.ts';
-import { columnTextOf } from '../judge/invariants.ts';
+import { columnTextOf } from '../judge/invariant-rows.ts';
 import type { Run } from './run.ts';
 
 /** An offset is a multiple of this number, so `id % 5` or `id % 100` stays the same. */

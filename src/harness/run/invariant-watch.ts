@@ -16,7 +16,8 @@ import {
   type QueryResult,
   type Row,
 } from '../interfaces/invariant.ts';
-import { checkInvariant, valueIn } from '../judge/invariants.ts';
+import { valueIn } from '../judge/invariant-rows.ts';
+import { checkInvariant } from '../judge/invariants.ts';
 import { mayStoreData } from '../support/service-files.ts';
 import type { Source } from './invariant-source.ts';
 import type { Run } from './run.ts';

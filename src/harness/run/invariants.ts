@@ -7,7 +7,7 @@ import { duplicatesIn, type Finding, violationsIn } from '../../checker/findings
 import type { CheckResult } from '../../checker/verdict.ts';
 import { countOf, type Observation } from '../interfaces/invariant.ts';
 import { headlineOf } from '../judge/finding-text.ts';
-import { describeRows } from '../judge/invariants.ts';
+import { describeRows } from '../judge/invariant-rows.ts';
 import { Patience } from './catch-up.ts';
 import type { ExistingData } from './fresh-ids.ts';
 import { sourceOf } from './invariant-source.ts';

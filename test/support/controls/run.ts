@@ -8,6 +8,7 @@ import { runSimulated } from '../../../src/harness/run/one-run.ts';
 import { shrinkPlan, signatureOf } from '../../../src/harness/shrink/shrink.ts';
 import { RunDirectory } from '../../../src/harness/store/store.ts';
 import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
+import { prepareServices } from '../../../src/jobs/test-file/prepare-services.ts';
 import { runDecided } from '../cli/command-line.ts';
 import { scratchFolder } from '../cli/releases.ts';
 import { simulatedWorkload } from '../programs/test-files.ts';
@@ -24,6 +25,7 @@ export function writeTestFile(folder, row) {
 async function planRow(row) {
   const file = writeTestFile(scratchFolder(), row);
   const workload = await simulatedWorkload(file);
+  await prepareServices(file, [workload], { isSimulated: true });
   const { timeLimitMs = 90_000, hasNoFaults = false, concurrency = 3, nodes = 3 } = row;
   const isOfSystem = (kind) =>
     !/^client|slow-disk|blackhole/.test(kind) &&
@@ -31,7 +33,7 @@ async function planRow(row) {
   const usual = parseRunOptions({}, faultKindsOf(workload.system), true).nemesis.filter(isOfSystem);
   const plan = generatePlan({
     ...{ workload, file, seed: '1', world: 'simulation', nodes, concurrency, timeLimitMs },
-    nemesis: row.nemesis ?? (hasNoFaults ? [] : usual),
+    nemesis: row.nemesis ?? row.mayUse ?? (hasNoFaults ? [] : usual),
     hasPhases: !hasNoFaults && row.nemesis === undefined,
   });
   const settings = { now: Date.now, commit: null };

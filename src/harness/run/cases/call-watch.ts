@@ -125,14 +125,15 @@ export class CallWatch implements CallObserver {
     return this.#lastOfNodeNs.get(node);
   }
 
-  /** True if a call of the last moments has no reply yet, or a node is logging in. */
+  /** True if a call of the last moments has no reply yet, a node is logging in, or a service is about to call a node. */
   get isBusy(): boolean {
     const sinceNs = this.#world.nowNs() - this.#timing.blockedMs * 1e6;
     for (const seen of this.#unanswered) if (seen.sentNs < sinceNs) this.#unanswered.delete(seen);
     const loginsSinceNs = this.#world.nowNs() - this.#timing.loginMs * 1e6;
     for (const [line, atNs] of this.#openedNs)
       if (atNs <= loginsSinceNs) this.#openedNs.delete(line);
-    return this.#unanswered.size > 0 || this.#openedNs.size > 0;
+    if (this.#unanswered.size > 0 || this.#openedNs.size > 0) return true;
+    return this.#services.all.values().some((service) => service.isBusy?.());
   }
 
   opened(line: Line): void {

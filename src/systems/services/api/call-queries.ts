@@ -7,6 +7,7 @@ import {
   type CallsQuery,
   QueryError,
   type QueryResult,
+  type RecordedCall,
 } from '../../../harness/interfaces/invariant.ts';
 import { cellOf } from '../../../harness/interfaces/query-results.ts';
 import type { ListChanges } from '../../../harness/interfaces/running-service.ts';
@@ -17,6 +18,9 @@ import { isReadingMethod } from './routes.ts';
 const BODY_MAX = 100;
 
 const isWrite = ({ call }: Entry): boolean => !isReadingMethod(call.method);
+
+const describe = ({ method, path, body }: RecordedCall): string =>
+  `${method} ${path} ${shortened(cellOf(body), BODY_MAX)}`;
 
 function check(query: object, routes: readonly string[]): asserts query is CallsQuery {
   const { calls: _, route, value, ...others } = query as Partial<CallsQuery>;
@@ -40,24 +44,18 @@ export function queryCalls(
   for (const entry of entries) {
     const { route, call, timeNs } = entry;
     if (query.route === undefined ? !isWrite(entry) : route !== query.route) continue;
-    const text = `${call.method} ${call.path}`;
     let value: unknown;
     try {
       value = query.value(call);
     } catch (error) {
-      const body = shortened(cellOf(call.body), BODY_MAX);
-      throw new QueryError(`its \`value\` failed for ${text} ${body}: ${messageOf(error)}`);
+      throw new QueryError(`its \`value\` failed for ${describe(call)}: ${messageOf(error)}`);
     }
-    // Without a route, the other routes may lack the value. With one, that is more likely a typing error.
-    if (value === undefined && query.route === undefined) continue;
     if (value === null) continue;
     if (value === undefined) {
-      const body = shortened(cellOf(call.body), BODY_MAX);
-      throw new QueryError(
-        `its \`value\` is undefined for ${text} ${body}. Return null to leave a call out`,
-      );
+      const advice = 'Choose a `route`, or return null to leave a call out';
+      throw new QueryError(`its \`value\` is undefined for ${describe(call)}. ${advice}`);
     }
-    rows.push([cellOf(value), text, formatTime(timeNs)]);
+    rows.push([cellOf(value), `${call.method} ${call.path}`, formatTime(timeNs)]);
     timesNs.push(timeNs);
   }
   return { columns: ['value', 'call', 'at'], rows, timesNs };

@@ -58,6 +58,7 @@ export function* startApi(
     listChanges: followCalls(provider.entries),
     meaningOf: (text) => router.meaningOf(text),
     callFaults: callFaultsOf({ site, provider }, timeoutMs),
+    isBusy: () => provider.webhooks.isBusy,
     notes(): ServiceEnd[] {
       const text = provider.webhooks.hint();
       return text === undefined ? [] : [{ state: 'hint', text }];

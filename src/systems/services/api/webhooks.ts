@@ -24,6 +24,8 @@ export interface Webhook extends Encoded {
 
 /** Without a fault, the application has so long to store the response before the webhook comes. */
 const USUAL_DELAY_MS = 100;
+/** In this time the application begins to work on a webhook. */
+const ARRIVAL_MS = 30;
 const RESPONSE_MS = 10_000;
 /** An application may hold a lock during its call, for which the early webhook then waits. */
 const EARLY_MS = 1000;
@@ -42,6 +44,7 @@ export class Webhooks {
   /** Releases the webhook that waits for a later one. */
   #overtaken: (() => void) | undefined;
   #deliveries = 0;
+  #busyUntilNs = 0;
 
   constructor(site: ServiceSite, options: WebhookOptions | undefined, pauses: Pauses) {
     this.#site = site;
@@ -62,8 +65,22 @@ export class Webhooks {
     if (webhooks.length === 0) return;
     const delivered = disturbance
       ? disturbance.during(() => this.#sendDisturbed(webhooks, disturbance))
-      : this.#pauses.wait(USUAL_DELAY_MS).then(() => this.#sendInOrder(webhooks));
+      : this.#usualDelay().then(() => this.#sendInOrder(webhooks));
     if (disturbance?.fault === 'early-webhook') await this.#pauses.wait(EARLY_MS, delivered);
+  }
+
+  /** True while a webhook is about to leave, or has just left. */
+  get isBusy(): boolean {
+    return this.#site.world.nowNs() < this.#busyUntilNs;
+  }
+
+  #stayBusy(lengthMs: number): void {
+    this.#busyUntilNs = Math.max(this.#busyUntilNs, this.#site.world.nowNs() + lengthMs * 1e6);
+  }
+
+  #usualDelay(): Promise<void> {
+    this.#stayBusy(USUAL_DELAY_MS + ARRIVAL_MS);
+    return this.#pauses.wait(USUAL_DELAY_MS);
   }
 
   async #sendInOrder(webhooks: readonly Webhook[]): Promise<void> {
@@ -72,7 +89,7 @@ export class Webhooks {
 
   async #sendDisturbed(webhooks: readonly Webhook[], disturbance: Disturbance): Promise<void> {
     const { fault } = disturbance;
-    if (fault !== 'early-webhook') await this.#pauses.wait(USUAL_DELAY_MS);
+    if (fault !== 'early-webhook') await this.#usualDelay();
     if (fault === 'reordered-webhooks') return await this.#sendReordered(webhooks, disturbance);
     disturbance.count++;
     if (fault === 'late-webhook') await disturbance.ended;
@@ -98,6 +115,7 @@ export class Webhooks {
 
   /** Resolves after the first attempt. */
   async #deliver(webhook: Webhook): Promise<void> {
+    this.#stayBusy(ARRIVAL_MS);
     const status = await this.#attempt(webhook);
     if (!isAccepted(status)) void this.#retry(webhook);
   }

@@ -1,4 +1,4 @@
-// The test of shop.mjs. A row of api-rows.ts gives its settings.
+// The test of payments-app.mjs. payment-rows.ts describes a row.
 import { createHmac } from 'node:crypto';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { api, postgres } from 'umpire/services';
@@ -19,25 +19,34 @@ async function unpaidCharges({ bank, db }) {
   return rows.filter(({ id }) => charged.has(Number(id)));
 }
 
+const ROUTES = {
+  usual: { 'POST /charges': charge },
+  missing: { 'POST /refunds': () => ({}) },
+  throwing: { 'POST /charges': ({ body }) => body.amount.toFixed(2) },
+};
+
 const charges = { calls: 'bank', value: ({ body }) => body.order };
 const INVARIANTS = {
   exactly: { exactlyOnce: charges, of: 'pay', by: 'order' },
   'at least': { atLeastOnce: charges, of: 'pay', by: 'order' },
   'at most': { atMostOnce: charges },
+  'without by': { exactlyOnce: { ...charges, value: ({ body }) => `order ${body.order}` }, of: 'pay' },
   'a charged order is paid': { eventuallyEmpty: unpaidCharges },
   'an order has one parcel': { alwaysEmpty: 'SELECT id FROM orders WHERE parcels > 1' },
   'a refund lasts': { alwaysEmpty: "SELECT id FROM orders WHERE refunds = 1 AND state <> 'refunded'" },
 };
 
-export function control({ bug = '', only = Object.keys(INVARIANTS), secret = 'secret', bank = {}, routes, script, members }) {
+const CORRECT = Object.keys(INVARIANTS).filter((name) => name !== 'without by');
+
+export function control({ bug = '', only = CORRECT, secret = 'secret', bank = {}, routes = 'usual', script, members }) {
   const headers = (body) => ({ signature: createHmac('sha256', secret).update(body).digest('hex') });
   const options = { state: () => ({ orders: [] }), webhook: { path: '/hooks', headers }, ...bank };
   const system = defineSystem({
-    command: ['node', `${import.meta.dirname}/shop.mjs`],
+    command: ['node', `${import.meta.dirname}/payments-app.mjs`],
     environment: { BUG: bug },
     uses: {
       db: postgres({ schema, settings: { tcp_keepalives_idle: 10 } }),
-      bank: api('api.bank.example', routes ?? { 'POST /charges': charge }, options),
+      bank: api('api.bank.example', ROUTES[routes], options),
     },
   });
   return defineWorkload(system, {
@@ -48,6 +57,7 @@ export function control({ bug = '', only = Object.keys(INVARIANTS), secret = 'se
       pay: { method: 'POST', path: '/orders/{order}/pay' },
       refund: { method: 'POST', path: '/orders/{order}/refund' },
     },
+    ...(only.length === 0 && { atomic: true }),
     invariants: Object.fromEntries(only.map((name) => [name, INVARIANTS[name]])),
     ...(script && { script }),
     ...members,
