@@ -76,6 +76,20 @@ export function sourceOf(run: Run, { name, query, database }: Invariant): Source
 const isOwn = (error: unknown): boolean =>
   /^(Type|Reference|Range|Syntax|Assertion)Error$/.test(`${field(error, 'name')}`);
 
+/** A misspelt name would otherwise fail as `undefined`, far from its cause. */
+function clientsOf(connections: ReadonlyMap<string, Connection>): object {
+  const clients = Object.fromEntries(
+    Array.from(connections, ([name, { client }]) => [name, client]),
+  );
+  return new Proxy(clients, {
+    get(_, name): unknown {
+      if (typeof name === 'symbol' || name in clients) return Reflect.get(clients, name);
+      const names = [...connections.keys()].join(', ');
+      throw new QueryError(`it can connect to no service named ${name}, but only to ${names}`);
+    },
+  });
+}
+
 function* call(query: QueryFunction, services: Services): Task<QueryResult> {
   const [first] = services.values();
   const connections = new Map<string, Connection>();
@@ -90,8 +104,7 @@ function* call(query: QueryFunction, services: Services): Task<QueryResult> {
   return yield* operate(first as RunningService, async () => {
     try {
       if (failures.length > 0) throw failures[0];
-      const clients = Array.from(connections, ([name, { client }]) => [name, client]);
-      return resultOf(await query(Object.fromEntries(clients)));
+      return resultOf(await query(clientsOf(connections)));
     } catch (error) {
       throw isOwn(error) ? new QueryError(messageOf(error), { cause: error }) : error;
     } finally {
