@@ -198,13 +198,18 @@ test.each([
   ['__import__("fcntl").fcntl(0, 1024)', 'makes the system call fcntl with F_SETLEASE'],
   ['__import__("fcntl").ioctl(0, 0x5452)', 'makes the system call ioctl with FIOASYNC'],
   ['os.openpty()', 'opens the device /dev/ptmx'],
-  ['socket.getaddrinfo("bank.example", 80)', 'looks up bank.example, a host outside'],
   ['socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 9))', 'sends a UDP datagram'],
   ['os.system(sys.executable + " -E -c \'import json\'")', 'runs Python with -E or -I'],
 ])('%s ends the run, also if the program catches errors', async (statement, sentence) => {
   const source = `import os, socket, sys\ntry: ${statement}\nexcept BaseException: pass`;
   const { failure, exit } = await runPython(source);
   expect([exit, failure]).toEqual([undefined, expect.stringContaining(`node 1 ${sentence}`)]);
+});
+
+test('the lookup of an outside name only fails', async () => {
+  const source = `import socket\ntry: socket.getaddrinfo("bank.example", 80)\nexcept OSError as error: print(error.errno == socket.EAI_NONAME)`;
+  const { failure, lines } = await runPython(source);
+  expect([failure, lines]).toEqual([undefined, ['True']]);
 });
 
 test('a thread that overfills the outbox ends the run', async () => {

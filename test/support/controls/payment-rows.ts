@@ -120,6 +120,13 @@ export const paymentRows = [
     expected: /^harness-error: .*no route for POST \/charges.*'POST \/charges': \(/s,
   },
   {
+    title: 'the application uses another host',
+    host: 'api.other.example',
+    ...quiet,
+    expected:
+      /^(?!pass).*blocked connections to api\.bank\.example\. If the test needs one, add a stand-in/s,
+  },
+  {
     title: 'a route that throws',
     routes: 'throwing',
     ...quiet,

@@ -38,7 +38,7 @@ const INVARIANTS = {
 
 const CORRECT = Object.keys(INVARIANTS).filter((name) => name !== 'without by');
 
-export function control({ bug = '', only = CORRECT, secret = 'secret', bank = {}, routes = 'usual', script, members }) {
+export function control({ bug = '', host = 'api.bank.example', only = CORRECT, secret = 'secret', bank = {}, routes = 'usual', script, members }) {
   const headers = (body) => ({ signature: createHmac('sha256', secret).update(body).digest('hex') });
   const options = { state: () => ({ orders: [] }), webhook: { path: '/hooks', headers }, ...bank };
   const system = defineSystem({
@@ -46,7 +46,7 @@ export function control({ bug = '', only = CORRECT, secret = 'secret', bank = {}
     environment: { BUG: bug },
     uses: {
       db: postgres({ schema, settings: { tcp_keepalives_idle: 10 } }),
-      bank: api('api.bank.example', ROUTES[routes], options),
+      bank: api(host, ROUTES[routes], options),
     },
   });
   return defineWorkload(system, {

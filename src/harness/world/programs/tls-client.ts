@@ -2,7 +2,7 @@
  * `tls.connect` for a simulated Node.js program. OpenSSL cannot run in its event loop, so only the host names of services can be reached,
  * and the connection carries the plain bytes.
  */
-import { connect, type NetConnectOpts, type Socket } from 'node:net';
+import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { guest, refuse } from './guest.ts';
 import { refusal } from './refusals.ts';
@@ -15,10 +15,15 @@ export function connectSecurely(...args: unknown[]): Socket {
   const [port, host] = args.filter((one) => typeof one === 'number' || typeof one === 'string');
   const given = args.find((one) => typeof one === 'object');
   const options = { port, host, ...given } as ConnectionOptions;
-  const name = guest().site.hostNames.get(`${options.host}`.toLowerCase());
-  const isSecure = name?.ports.some((one) => one.isSecure && one.port === Number(options.port));
+  const { hosts, hostNames } = guest().site;
+  const target = `${options.host ?? 'localhost'}`.toLowerCase();
+  const ports = hostNames.get(target)?.ports ?? [];
+  const isSecure = ports.some((one) => one.isSecure && one.port === Number(options.port));
+  // The lookup of any other outside name fails, so that connection never gets as far as TLS.
+  const isUnknown = target !== 'localhost' && isIP(target) === 0 && !hosts.has(target);
   const protocols = Array.isArray(options.ALPNProtocols) ? options.ALPNProtocols : undefined;
-  if (isSecure !== true || options.socket || protocols?.includes(HTTP) === false) refuse('TLS');
+  const isSimulated = isUnknown || (isSecure && protocols?.includes(HTTP) !== false);
+  if (!isSimulated || options.socket) refuse('TLS');
 
   const socket = Object.assign(connect(options as NetConnectOpts), {
     encrypted: true,

@@ -6,7 +6,7 @@ const MOST_NAMED = 10;
 export function blockedNote(blocked: readonly string[], more = ''): string {
   const all = [...new Set(blocked)].sort();
   const others = all.length > MOST_NAMED ? ` and ${all.length - MOST_NAMED} more` : '';
-  return `Umpire blocked connections to ${all.slice(0, MOST_NAMED).join(', ')}${others}. If the test needs one, list it in \`allowedAddresses\` of the system${more}`;
+  return `Umpire blocked connections to ${all.slice(0, MOST_NAMED).join(', ')}${others}. If the test needs one, add a stand-in to \`uses\`, or list it in \`allowedAddresses\` of the system${more}`;
 }
 
 export const openNote = (why: string): string =>

@@ -38,6 +38,7 @@ const KINDS = [
   'log',
   'ended',
   'unknown-call',
+  'unknown-name',
   'failed',
   'ahead',
   'idle',

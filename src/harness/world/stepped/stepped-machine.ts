@@ -273,6 +273,7 @@ export class SteppedMachine {
       this.#order({ kind: 'provided' });
     } else if (kind === 'halted') this.#onHalted?.();
     else if (kind === 'clock') this.#clockReaders.shift()?.(value);
+    else if (kind === 'unknown-name') site.network.outside.noteUnknown(`${bytes}`.toLowerCase());
     else if (kind === 'failed' || kind === 'unknown-call') this.#refuse(describeFailure(record));
     else if (kind === 'idle') {
       if (!this.#isStepDue && Number.isSafeInteger(value))

@@ -254,6 +254,10 @@ static long performOnMachine(long number, union word *words) {
 long perform(long number, union word *words) {
   if (number == CALL_INTERRUPT) return interrupt();
   if (number == CALL_REFUSE) refuse(P(0), P(1));
+  if (number == CALL_UNKNOWN_NAME) {
+    emit(UNKNOWN_NAME, 0, 0, P(0), strlen(P(0)));
+    return 0;
+  }
   if (number == CALL_SLEEP) {
     sleepFor(0);
     return 0;

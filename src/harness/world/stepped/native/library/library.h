@@ -27,7 +27,7 @@
 #define AS_WORDS(a, b, c, d, e, f, ...) (long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f)
 
 /* Code that runs as part of the program enters the library with these system calls, which Linux does not have. */
-enum { CALL_SLEEP = 5000, CALL_INTERRUPT, CALL_REFUSE };
+enum { CALL_SLEEP = 5000, CALL_INTERRUPT, CALL_REFUSE, CALL_UNKNOWN_NAME };
 /* Results that the program never sees: the call is made again after a signal handler, or trap.c leaves the registers alone. */
 enum { RESTART = -512, REDIRECTED = -513 };
 

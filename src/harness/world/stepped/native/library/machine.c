@@ -104,11 +104,11 @@ static bool endsWith(const char *text, const char *end) {
   return strlen(text) >= strlen(end) && !strcmp(text + strlen(text) - strlen(end), end);
 }
 
-/* Only the machines of the simulation have names. A name in another domain is meant for the real network. */
+/* Only the machines of the simulation have names. A name in another domain is meant for the real network, so the verdict names it. */
 REPLACES int getaddrinfo(const char *host, const char *service, const struct addrinfo *hints, struct addrinfo **found) {
   int result = NEXT(getaddrinfo)(host, service, hints, found);
   bool isLookup = host && !(hints && hints->ai_flags & AI_NUMERICHOST);
   bool isDomain = isLookup && strchr(host, '.') && strspn(host, "0123456789.") < strlen(host) && !endsWith(host, ".invalid");
-  if (result == EAI_NONAME && isDomain) syscall(CALL_REFUSE, "looks up %s, a host outside of the simulation", host);
+  if (result == EAI_NONAME && isDomain) syscall(CALL_UNKNOWN_NAME, host);
   return result;
 }
