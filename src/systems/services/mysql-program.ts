@@ -43,7 +43,7 @@ const fixedOf = (flags: readonly string[]): string =>
 export const installScript = (flags: readonly string[]): string => `${FIND}
 home=\${UMPIRE_FOLDER:-$PWD}
 data=$home/data/main
-mkdir -p "$home/tmp"
+mkdir -p "$home/tmp" "$home/data"
 if [ ! -e "$data" ]; then
   install() {
     if [ $flavor = mysql ]; then "$server" --no-defaults --initialize-insecure --auto-generate-certs=OFF "$@"

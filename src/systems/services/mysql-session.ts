@@ -58,6 +58,8 @@ export class Session {
       password,
       ...(database !== undefined && { database }),
       multipleStatements: true,
+      // The run has started this server itself.
+      allowPublicKeyRetrieval: true,
       connectTimeout: ANSWER_MS,
       enableKeepAlive: false,
       connectAttributes: { program_name: OWN_NAME },
