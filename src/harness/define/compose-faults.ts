@@ -1,4 +1,5 @@
 /** The faults of a Compose file's services that are no nodes. They are those of `uses`, under the keys of the file. */
+
 import type { ComposeDatabase } from '../interfaces/compose-database.ts';
 import { type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
 import { gapIn } from '../interfaces/primitives.ts';
@@ -7,6 +8,7 @@ import type { Abilities } from '../interfaces/world.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import { backgroundFaults } from '../nemesis/process-faults.ts';
 import { type ServiceFaultRow, serviceFault, serviceFaultRows } from '../nemesis/service-faults.ts';
+import { HarnessError } from '../support/harness-error.ts';
 import {
   type ComposeFile,
   type ComposeService,
@@ -46,6 +48,14 @@ export function withComposeFile(
 ): System {
   const { nodes, faults: own = [] } = system;
   if (nodes.kind !== 'compose') return system;
+  const taken = Object.keys(system.uses ?? {}).find((name) => Object.hasOwn(file.services, name));
+  if (taken !== undefined) {
+    throw new HarnessError(
+      'definition-invalid',
+      `\`uses\` of the system ${system.name} cannot have the name ${taken}, which is a service of its Compose file`,
+      'Choose another word.',
+    );
+  }
   // A service without replicas stays in the list, so that the run can refuse it.
   const ofNodes = nodes.services.flatMap((key) =>
     Array.from({ length: replicasOf(file.services[key] ?? {}) || 1 }, () => key),

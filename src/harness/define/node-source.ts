@@ -1,6 +1,7 @@
 /** Reads how the nodes of a definition run: from `program`, `module` or `compose`. `command-nodes.ts` has the other two ways. */
 
 import { parse } from 'node:path';
+import { field } from '../../checker/report.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { MODULE_START } from '../interfaces/module-calls.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
@@ -119,7 +120,13 @@ export function programSource(given: GivenSystem): NodeSource {
 export function composeSource(given: GivenSystem): NodeSource {
   const { name = 'compose', ports = {}, compose: file, nodes: services } = given;
   requireMembers(`the system ${name}`, given, ['nodes']);
-  forbidBeside(name, given, 'compose', ['program', 'image', 'uses']);
+  // Only a service that the nodes find by its host name needs no change to the Compose file.
+  const needsAddress = Object.values(given.uses ?? {}).some((one) => !field(one, 'hostName'));
+  forbidBeside(name, given, 'compose', [
+    'program',
+    'image',
+    ...(needsAddress ? (['uses'] as const) : []),
+  ]);
   if (typeof file !== 'string' || !isWords(services) || new Set(services).size < services.length)
     throw invalid(
       `the system ${name} needs a path in \`compose\`, and names of different services in \`nodes\``,

@@ -28,6 +28,9 @@ export function faultsOfUsed(
         'Choose one word that is not count, variant or the name of a fault.',
       );
     }
+    const { hostName } = service;
+    if (Object.values(uses).find((one) => one?.hostName === hostName) !== service && hostName)
+      throw invalid(`has two services for ${hostName}`, 'Put all its routes into one service.');
     return service.faults(name).map((kind) => ({ ...kind, service: name }));
   });
 }

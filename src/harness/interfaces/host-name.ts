@@ -1,4 +1,5 @@
 /** A name of the outside world that leads the nodes to one of their services instead. */
+import type { HostAndPort } from './node-address.ts';
 
 /** The certificates and the key are PEM. The key is one of ECDSA with P-256. */
 export interface Credentials {
@@ -16,6 +17,18 @@ export interface HostName {
   readonly ports: readonly { readonly port: number; readonly isSecure: boolean }[];
   readonly credentials: Credentials;
 }
+
+/** One port of a name, for one real node. */
+export interface NameRoute {
+  readonly name: string;
+  /** In the network of the node. */
+  readonly at: HostAndPort;
+  /** The harness listens here. */
+  readonly target: HostAndPort;
+}
+
+export const hostsLinesOf = (routes: readonly NameRoute[]): string =>
+  [...new Set(routes.map(({ name, at }) => `${at.host} ${name}\n`))].join('');
 
 /** Why a run ends if a node rejects the certificate of this name. */
 export const describeDistrust = (host: string): string =>

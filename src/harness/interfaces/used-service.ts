@@ -14,6 +14,8 @@ export interface UsedService<Access = unknown, Controls = unknown>
   readonly variable?: string | undefined;
   /** The same for the address of its replicas, if it has some. */
   readonly readVariable?: string | undefined;
+  /** Present if the nodes find it by this name of the outside world, so that they need no address. */
+  readonly hostName?: string;
   /** True if its protocol is known, so that a run can list the calls of the nodes. */
   readonly showsCalls?: boolean;
   /** Why it cannot run in this world, or undefined if it can. */

@@ -7,6 +7,11 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 /** Has the further authorities, and the usual ones if they were given. */
 export const BUNDLE = 'bundle.pem';
+/** The lists of Debian and of Red Hat. libcurl reads no variable. */
+export const SYSTEM_BUNDLES = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/tls/certs/ca-bundle.crt',
+];
 const OWN = 'authorities.pem';
 const STORE = 'authorities.jks';
 const STORE_PASSWORD = 'changeit';

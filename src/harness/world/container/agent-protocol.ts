@@ -3,6 +3,7 @@
  * input, and messages come from its standard output.
  */
 
+import type { NameRoute } from '../../interfaces/host-name.ts';
 import type { GateReport } from '../real/call-gates.ts';
 import type { InterceptorTask } from '../real/interceptor.ts';
 import type { KernelClocks } from '../real/probes.ts';
@@ -40,6 +41,8 @@ export type AgentTask =
   | { readonly task: 'relay'; readonly order: RelayOrder }
   /** A task for the proxies that change the streams of this server. */
   | { readonly task: 'intercept'; readonly order: InterceptorTask }
+  /** Adds host names to the /etc/hosts that it shares with its server, and forwards their addresses. */
+  | { readonly task: 'names'; readonly routes: readonly NameRoute[] }
   /** Reads the true clocks. */
   | { readonly task: 'clocks' }
   /** Reports which optional tools work in a container on this host. */

@@ -9,10 +9,14 @@
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { appendFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { hostsLinesOf, type NameRoute } from '../../interfaces/host-name.ts';
+import { STREAM, splice } from '../../support/splice.ts';
 import { BREAK_TRIAL } from '../real/filter-rules.ts';
 import { Interceptor } from '../real/interceptor.ts';
 import { netemCommands } from '../real/netem.ts';
@@ -193,6 +197,16 @@ async function examine(): Promise<Examination> {
   };
 }
 
+async function addNames(routes: readonly NameRoute[]): Promise<void> {
+  appendFileSync('/etc/hosts', hostsLinesOf(routes));
+  for (const { at, target } of routes) {
+    const server = createServer(STREAM, (socket) =>
+      splice(socket, connect({ ...target, ...STREAM })),
+    );
+    await once(server.listen(at), 'listening');
+  }
+}
+
 async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>> {
   switch (request.task) {
     case 'drop':
@@ -239,6 +253,9 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
       return { port: await relay.carryOut(request.order) };
     case 'intercept':
       return { number: await interceptor.carryOut(request.order) };
+    case 'names':
+      await addNames(request.routes);
+      return {};
     case 'clocks': {
       const monotonicMs = Number(process.hrtime.bigint() / 1_000_000n);
       return { clocks: { monotonicMs, wallMs: Date.now() } };

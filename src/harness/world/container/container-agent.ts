@@ -142,7 +142,9 @@ export class ContainerAgent {
     await this.#conversation.ask({ task, from });
   }
 
-  async perform(task: Extract<AgentTask, { task: 'lose' | 'delay' | 'send' }>): Promise<void> {
+  async perform(
+    task: Extract<AgentTask, { task: 'lose' | 'delay' | 'send' | 'names' }>,
+  ): Promise<void> {
     await this.#conversation.ask(task);
   }
 

@@ -14,6 +14,7 @@ import { UsedServices } from '../../interfaces/used-services.ts';
 import type { ServerExit } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import { whyNoMount } from '../fuse/mount.ts';
+import type { HostNames } from '../real/host-names.ts';
 import { diskSupport } from '../real/real-disks.ts';
 import type { RealServer } from '../real/real-server.ts';
 import {
@@ -36,6 +37,8 @@ export interface LaunchRequest {
   readonly allowed: readonly HostAndPort[];
   /** Called before the programs are asked for. The containers reach the harness at `host`. */
   startServices?(host: string): Promise<StartedServices>;
+  /** `startServices` adds to them. */
+  readonly hostNames?: HostNames;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
 }
 
@@ -154,8 +157,10 @@ export class ContainerWorld extends RealWorld {
       allowed,
       onExit,
       startServices,
+      hostNames: this.hostNames,
     });
     this.nodes = this.#launched.nodes?.slice(0, cluster.nodes) ?? [];
+    this.services.serving = this.nodes;
     const { firewall } = this.#launched;
     if (typeof firewall === 'string') this.noteNetwork(openNote(firewall));
     else if (firewall !== undefined) this.guards.push(firewall);

@@ -25,6 +25,7 @@ import { Capture } from './capture.ts';
 import { ComposeProject } from './compose/compose-project.ts';
 import type { ComposeSystem } from './compose/compose-system.ts';
 import { ContainerAgent } from './container-agent.ts';
+import { openNames } from './container-names.ts';
 import { ContainerNetwork } from './container-network.ts';
 import {
   type ContainerHost,
@@ -45,7 +46,11 @@ import {
 } from './mounts.ts';
 import { RunFirewall } from './run-firewall.ts';
 import { RunWatchdog } from './run-watchdog.ts';
-import { ServerContainer, type ServerImage } from './server-container.ts';
+import {
+  ServerContainer,
+  type ServerContainerOptions,
+  type ServerImage,
+} from './server-container.ts';
 
 export interface DockerHostOptions {
   readonly system: System;
@@ -216,9 +221,7 @@ class Run {
     await this.#project.createAgents((paths, folder) =>
       copyPaths(paths, folder, access, this.#helper('copy')),
     );
-    const agents = await this.#keep(this.#project.startAgents());
-    await this.#project.createServices();
-    return agents;
+    return await this.#keep(this.#project.startAgents());
   }
 
   async #keep(starts: readonly Promise<ContainerAgent>[]): Promise<ContainerAgent[]> {
@@ -267,17 +270,25 @@ class Run {
         'this host has no route to the containers, as with a rootless engine or one in a virtual machine: run the test on Linux with an engine that runs as root, or use a Compose file',
       );
     }
+    if (isForwarded && compose !== undefined && system.uses !== undefined)
+      throw new Error(
+        'the containers cannot reach the services of `uses`, because this host has no route to them: run the test on Linux with an engine that runs as root',
+      );
     const used = await request.startServices?.(gateway);
     const nodes = started
       .map(({ address }, index) =>
         addressOf(index + 1, address, compose?.nodes[index]?.ports ?? ports),
       )
       .map((node) => used?.services.addTo(node) ?? node);
+    const trust = await openNames(request, nodes, started);
+    await this.#project?.createServices(trust);
     if (used !== undefined) await this.#project?.watchOthers(used, started, !isForwarded);
     const servers: ServerContainer[] = [];
     for (const [node, agent] of agents) {
       const peers = (await held?.add(node, nodes, agent.relay, '127.0.0.1')) ?? nodes;
-      servers.push(this.#makeServer(node, agent, peers, request, findings.access));
+      servers.push(
+        this.#makeServer(node, agent, peers, request, { access: findings.access, trust }),
+      );
     }
     this.#attached.push(...servers);
     if (isOfUser) {
@@ -344,7 +355,7 @@ class Run {
     agent: ContainerAgent,
     peers: readonly NodeAddress[],
     { cluster, directory, onExit }: LaunchRequest,
-    access: MountAccess,
+    mounting: Pick<ServerContainerOptions, 'access' | 'trust'>,
   ): ServerContainer {
     const { engine, serverOf, system, clockMissing } = this.#options;
     const { ports } = system;
@@ -356,7 +367,7 @@ class Run {
       roles: rolesOf(system),
       node,
       directory: join(directory, `server-${node}`),
-      access,
+      ...mounting,
       agent,
       clientPort: Object.values(ports)[0] ?? 0,
       ports: agent.ports,

@@ -24,6 +24,7 @@ import { writeTexts } from '../real/server-process.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { MOUNT } from './agent-protocol.ts';
 import type { ContainerAgent } from './container-agent.ts';
+import type { Trust } from './container-names.ts';
 import { awaitEngine } from './engine-timeouts.ts';
 import { bindOf, type MountAccess, shareFile } from './mounts.ts';
 import { attach, type Streams, startPod } from './pod.ts';
@@ -68,6 +69,7 @@ export interface ServerContainerOptions {
   readonly starts: NodeStarts;
   readonly roles: Roles;
   readonly access: MountAccess;
+  readonly trust?: Trust | undefined;
   readonly hasFakeClock: boolean;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
 }
@@ -293,13 +295,15 @@ export class ServerContainer implements RealServer {
   }
 
   async #create(program: NodeProgram): Promise<void> {
-    const { docker, access, server, name, labels, directory, agent } = this.#options;
-    const environment = {
+    const { docker, access, server, name, labels, directory, agent, trust } = this.#options;
+    const own = {
       ...(this.#clock?.environment(program.environment) ?? program.environment),
       [ASSERTION_FILE]: `${MOUNT}/${ASSERTIONS}`,
     };
     const { image = server.image, user = '', dataPath } = program;
     const shipped = server.isOfUser === true ? await requireImage(docker, image) : undefined;
+    const given = [...(shipped?.Config?.Env ?? []), ...linesOf(own)];
+    const environment = { ...own, ...trust?.variablesBeside(given) };
     await startPod(image, {
       docker,
       name,
@@ -308,15 +312,14 @@ export class ServerContainer implements RealServer {
       create: {
         Cmd: [...program.command],
         WorkingDir: shipped?.Config?.WorkingDir || MOUNT,
-        Env: Object.entries(environment)
-          .filter(([, value]) => value !== undefined)
-          .map(([key, value]) => `${key}=${value}`),
+        Env: linesOf(environment),
         User: shipped === undefined ? access.user : String(user),
       },
       host: {
         Binds: [
           bindOf(directory, MOUNT, 'rw', access),
           ...(dataPath === undefined ? [] : [bindOf(this.dataDir, dataPath, 'rw', access)]),
+          ...Array.from(trust?.mounts ?? [], ([to, from]) => bindOf(from, to, 'ro', access)),
           ...[...server.mounts].map(([from, to]) =>
             bindOf(shareFile(from, directory, access), to, 'ro', access),
           ),
@@ -380,6 +383,11 @@ export class ServerContainer implements RealServer {
     return this.#options.docker.getContainer(this.#id ?? '');
   }
 }
+
+const linesOf = (variables: Readonly<Record<string, string | undefined>>): string[] =>
+  Object.entries(variables)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${value}`);
 
 function settle(work: Promise<unknown>, done: Done): void {
   work.then(

@@ -3,9 +3,8 @@
 import { once } from 'node:events';
 import { connect, createServer, type ListenOptions, type Server, type Socket } from 'node:net';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
-import { splice } from '../../support/splice.ts';
+import { STREAM, splice } from '../../support/splice.ts';
 
-const STREAM = { allowHalfOpen: true, noDelay: true };
 /** The header has a fixed size, so that no byte of the connection is read with it. */
 const HEADER_BYTES = 300;
 

@@ -56,9 +56,9 @@ export class NamespaceWorld extends ChildWorld {
     for (let node = 1; sandbox !== undefined && node <= length; node++) {
       const guard = await sandbox.guardNode(network.launcherFor(node), network.harnessAddress);
       this.guards.push(guard);
-      this.networks.set(node, guard);
+      this.names.networks.set(node, guard);
     }
-    await this.startServices(this.services, network.harnessAddress, this.hostNames);
+    await this.startServices(this.services, network.harnessAddress);
     const seen = Array.from({ length }, (_, index): NodeAddress => {
       const host = network.addressOf(index + 1);
       const { ports } = system;
@@ -73,7 +73,7 @@ export class NamespaceWorld extends ChildWorld {
         listProcesses: () => network.processesOf(node),
       })),
     );
-    return { servers: this.makeServers(placements), network };
+    return { servers: await this.makeServers(placements), network };
   }
 
   protected override async release(): Promise<void> {

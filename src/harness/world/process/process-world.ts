@@ -56,7 +56,7 @@ export class ProcessWorld extends ChildWorld {
 
   protected async prepare(): Promise<{ servers: readonly ServerProcess[]; network: PeerLinks }> {
     const { cluster, system } = this.options;
-    await this.startServices(this.services, LOOPBACK, this.hostNames);
+    await this.startServices(this.services, LOOPBACK);
     const names = Object.keys(system.ports);
     const { length } = allNodesOf(system, cluster.nodes);
     const free = await findFreePorts(length * names.length);
@@ -78,7 +78,7 @@ export class ProcessWorld extends ChildWorld {
         watchdog: this.watchdog(),
       })),
     );
-    return { servers: this.makeServers(placements), network: links };
+    return { servers: await this.makeServers(placements), network: links };
   }
 
   protected override async release(): Promise<void> {

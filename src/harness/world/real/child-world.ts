@@ -4,7 +4,6 @@ import { join, resolve } from 'node:path';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { moduleOf, programOf } from '../../interfaces/nodes.ts';
 import type { Support } from '../../interfaces/primitives.ts';
-import type { InnerNetwork } from '../../interfaces/sandbox.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import { allEnded } from '../../support/all-ended.ts';
@@ -14,7 +13,7 @@ import { ModuleChannel } from '../module/channel.ts';
 import { moduleCommand } from '../module/module-command.ts';
 import { NodeStarts, withAbsoluteCwd } from '../shared/node-starts.ts';
 import { faketimeLibrary, NO_FAKETIME } from './clock-fault.ts';
-import { HostNames } from './host-names.ts';
+import { ProcessNames } from './process-names.ts';
 import { diskSupport } from './real-disks.ts';
 import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts';
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';
@@ -44,9 +43,7 @@ export interface Placement
 export abstract class ChildWorld extends RealWorld {
   override readonly services = new UsedServices();
   protected readonly options: RealWorldOptions;
-  /** By node, if each has a network of its own. */
-  protected readonly networks = new Map<number, InnerNetwork>();
-  protected readonly hostNames: HostNames;
+  protected readonly names = new ProcessNames();
   readonly #servers: ServerProcess[] = [];
   readonly #relays: SocketRelay[] = [];
   readonly #killAll = (): void => {
@@ -56,7 +53,6 @@ export abstract class ChildWorld extends RealWorld {
   constructor(options: RealWorldOptions, isTappedWhole: boolean) {
     super(options, isTappedWhole);
     this.options = options;
-    this.hostNames = new HostNames(options.sandbox, this.networks);
     process.on('exit', this.#killAll);
   }
 
@@ -72,7 +68,7 @@ export abstract class ChildWorld extends RealWorld {
   }
 
   /** Makes the directories and files of all nodes. They do not run yet. */
-  protected makeServers(placements: readonly Placement[]): readonly ServerProcess[] {
+  protected async makeServers(placements: readonly Placement[]): Promise<readonly ServerProcess[]> {
     const { cluster, system, folder = '.', nodeCommand = [process.execPath] } = this.options;
     const program = programOf(system);
     const module = moduleOf(system);
@@ -92,6 +88,7 @@ export abstract class ChildWorld extends RealWorld {
     }));
     this.nodes = all.slice(0, cluster.nodes);
     this.services.serving = this.nodes;
+    await this.names.open(this.hostNames, all, this.options.sandbox);
     for (const [index, { seen, ...surroundings }] of placements.entries()) {
       const self = all[index] as NodeAddress;
       const starts = new NodeStarts((start) => {
@@ -111,7 +108,7 @@ export abstract class ChildWorld extends RealWorld {
         starts,
         channel: channels[index],
         sandbox: this.options.sandbox,
-        hostNames: this.hostNames,
+        names: this.names,
         onExit: (exit) => this.serverEnded(exit),
       });
       this.#servers.push(server);
@@ -121,7 +118,7 @@ export abstract class ChildWorld extends RealWorld {
 
   protected async release(): Promise<void> {
     for (const relay of this.#relays) relay.close();
-    await allEnded([this.services.stop(), this.hostNames.close()]);
+    await allEnded([this.services.stop(), this.names.close()]);
     process.off('exit', this.#killAll);
   }
 }

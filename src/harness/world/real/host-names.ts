@@ -1,39 +1,27 @@
 /**
- * The outside host names of the real nodes in one run. Each node gets an /etc/hosts of its own, in which a name has an address that leads
- * to that node's link.
+ * The outside host names of the real nodes in one run. For each node, a name gets an address of its loopback that leads to that node's
+ * link. The world opens those addresses, and gives the nodes the names and the authorities.
  */
 import { once } from 'node:events';
-import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect } from 'node:net';
-import { join } from 'node:path';
-import { createServer, rootCertificates } from 'node:tls';
-import { describeDistrust, type HostName } from '../../interfaces/host-name.ts';
+import { createServer, rootCertificates, type Server } from 'node:tls';
+import { describeDistrust, type HostName, type NameRoute } from '../../interfaces/host-name.ts';
 import type { HostAndPort } from '../../interfaces/node-address.ts';
-import type { InnerNetwork, ProgramStart, Sandbox } from '../../interfaces/sandbox.ts';
-import { allEnded } from '../../support/all-ended.ts';
 import { splice } from '../../support/splice.ts';
-import { BUNDLE, withTrustedFiles, writeTrustedFiles } from '../../support/trusted-certificates.ts';
+import { writeTrustedFiles } from '../../support/trusted-certificates.ts';
 
-/** The lists of Debian and of Red Hat. libcurl reads no variable. */
-const SYSTEM_BUNDLES = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/certs/ca-bundle.crt'];
 const REJECTION = /ALERT_(UNKNOWN_CA|\w*CERTIFICATE)/;
 
 /** No other link has this port while the run lasts. */
 const addressFor = ({ port }: HostAndPort): string => `127.77.${port >> 8}.${port & 255}`;
 
 export class HostNames {
-  readonly #sandbox: Sandbox | undefined;
-  readonly #networks: ReadonlyMap<number, InnerNetwork>;
   readonly #authorities = new Set<string>();
-  /** The lines of each node. */
-  readonly #hosts = new Map<number, string>();
-  readonly #releases: (() => unknown)[] = [];
-  #folder: string | undefined;
+  readonly #routes = new Map<number, NameRoute[]>();
+  readonly #servers: Server[] = [];
 
-  /** `networks` has the nodes that have a network of their own. */
-  constructor(sandbox: Sandbox | undefined, networks: ReadonlyMap<number, InnerNetwork>) {
-    this.#sandbox = sandbox;
-    this.#networks = networks;
+  get isEmpty(): boolean {
+    return this.#authorities.size === 0;
   }
 
   async add(
@@ -41,27 +29,13 @@ export class HostNames {
     links: ReadonlyMap<number, HostAndPort>,
     fail: (why: string) => void,
   ): Promise<void> {
-    const sandbox = this.#sandbox;
-    if (sandbox === undefined || sandbox.whyOpen !== undefined) {
-      const why = sandbox?.whyOpen ?? 'the nodes are not isolated';
-      throw new Error(
-        `its nodes would reach the real ${name.host}, because ${why}. Use --world simulation`,
-      );
-    }
-    const folder = (this.#folder ??= sandbox.makeMountFolder());
     this.#authorities.add(name.credentials.authority);
-    const usual = sandbox.allowed.tcp.length > 0 ? rootCertificates : [];
-    writeTrustedFiles(folder, [...this.#authorities], usual);
     for (const [node, link] of links) {
-      const host = addressFor(link);
-      const network = this.#networks.get(node) ?? sandbox;
       for (const { port, isSecure } of name.ports) {
+        const at = { host: addressFor(link), port };
         const target = isSecure ? await this.#endTls(name, link, fail) : link;
-        this.#releases.push(await network.lead({ host, port }, target));
+        this.#routes.getOrInsert(node, []).push({ name: name.host, at, target });
       }
-      const earlier = this.#hosts.get(node) ?? readFileSync(sandbox.pathTo('/etc/hosts'), 'utf8');
-      this.#hosts.set(node, `${host} ${name.host}\n${earlier}`);
-      writeFileSync(join(folder, `hosts-${node}`), `${this.#hosts.get(node)}`);
     }
   }
 
@@ -78,23 +52,23 @@ export class HostNames {
     server.on('tlsClientError', ({ code = '' }: NodeJS.ErrnoException) => {
       if (REJECTION.test(code)) fail(`${describeDistrust(name.host)} (${code})`);
     });
-    await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-    this.#releases.push(() => server.close());
-    return { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+    this.#servers.push(server);
+    await once(server.listen(0, link.host).unref(), 'listening');
+    return { host: link.host, port: (server.address() as AddressInfo).port };
   }
 
-  /** Returns the start of a program that sees the names of this node, and trusts their certificates. */
-  giveTo(node: number, start: ProgramStart): ProgramStart {
-    const folder = this.#folder;
-    if (folder === undefined) return start;
-    const bundles = SYSTEM_BUNDLES.filter(existsSync).map((path) => realpathSync(path));
-    const mounts = new Map(bundles.map((path) => [path, join(folder, BUNDLE)]));
-    mounts.set('/etc/hosts', join(folder, `hosts-${node}`));
-    return { ...start, env: withTrustedFiles(folder, start.env), mounts };
+  /** Leaves out the node's own ports, at which it may listen on all addresses. */
+  routesOf(node: number, ownPorts: Readonly<Record<string, number>>): readonly NameRoute[] {
+    const own = Object.values(ownPorts);
+    return (this.#routes.get(node) ?? []).filter(({ at }) => !own.includes(at.port));
   }
 
-  async close(): Promise<void> {
-    await allEnded(this.#releases.splice(0).map(async (release) => await release()));
-    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true });
+  /** Nodes that may reach real addresses need the usual authorities too. */
+  writeAuthorities(folder: string, reachesOutside: boolean): void {
+    writeTrustedFiles(folder, [...this.#authorities], reachesOutside ? rootCertificates : []);
+  }
+
+  close(): void {
+    for (const server of this.#servers) server.close();
   }
 }

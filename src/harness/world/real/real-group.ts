@@ -72,7 +72,7 @@ export interface GroupOptions extends LinkOptions {
   readonly startContainer?: StartContainer | undefined;
   /** When the group stops, its servers leave their data below this folder. */
   readonly keptIn?: string | undefined;
-  /** Present if the world can give host names to its nodes. */
+  /** Absent where the services run without nodes. */
   readonly hostNames?: HostNames | undefined;
   print(line: string): void;
 }

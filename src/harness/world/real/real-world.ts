@@ -77,7 +77,7 @@ import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
 import { startClientProgram } from './client-program.ts';
 import { EventTail } from './event-tail.ts';
-import type { HostNames } from './host-names.ts';
+import { HostNames } from './host-names.ts';
 import { LagMeter } from './lag-meter.ts';
 import { LibraryClient } from './library-client.ts';
 import type { LinkProxy } from './link-proxy.ts';
@@ -177,6 +177,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   protected nodes: readonly NodeAddress[] = [];
   /** For the networks of this world alone. The world closes them. */
   protected readonly guards: NetworkGuard[] = [];
+  protected readonly hostNames = new HostNames();
   readonly #options: RealWorldOptions;
   readonly #startedNs = process.hrtime.bigint();
   readonly #startedWallNs = steadyWallNs();
@@ -262,11 +263,7 @@ export abstract class RealWorld extends BaseWorld implements World {
   }
 
   /** `host`: an address of the harness that all nodes reach. */
-  protected async startServices(
-    services: UsedServices,
-    host: string,
-    hostNames?: HostNames,
-  ): Promise<void> {
+  protected async startServices(services: UsedServices, host: string): Promise<void> {
     const { system, cluster } = this.#options;
     const nodes = allNodesOf(system, cluster.nodes);
     for (const node of nodes) {
@@ -279,7 +276,7 @@ export abstract class RealWorld extends BaseWorld implements World {
         world: this,
         services,
         host,
-        hostNames,
+        hostNames: this.hostNames,
         hasClientPrograms: system.client.kind === 'command',
         keptIn: this.servicesFolder,
         print: (line) => this.print(name, line),
@@ -743,6 +740,7 @@ export abstract class RealWorld extends BaseWorld implements World {
       if (this.#preparing !== undefined) await this.#noteBlocked();
     } finally {
       for (const guard of this.guards) guard.close();
+      this.hostNames.close();
       for (const event of UNHANDLED) process.off(event, this.#unhandled);
       if (Reflect.get(process, SINK) === this.#sink) Reflect.deleteProperty(process, SINK);
       this.#gates?.close();

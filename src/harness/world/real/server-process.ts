@@ -22,11 +22,11 @@ import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { ASSERTIONS } from './assertion-files.ts';
 import { type ClockSetting, type FakeClock, faketimeClock } from './clock-fault.ts';
-import type { HostNames } from './host-names.ts';
 import { killAfterChanges } from './kill-in-write.ts';
 import { nodeClock } from './node-clock.ts';
 import { prepareUser } from './node-user.ts';
 import { probeMode } from './probes.ts';
+import type { ProcessNames } from './process-names.ts';
 import { bringTo, processState, processTree, type RunState } from './process-state.ts';
 import { type ProcessState, type RealServer, TERMINATED_EXIT_CODE } from './real-server.ts';
 import { ServerLog } from './server-log.ts';
@@ -52,7 +52,7 @@ export interface ServerProcessOptions {
   /** A command that replaces itself by the program that follows it, so that the pid stays the same. */
   readonly launcher?: readonly string[];
   readonly sandbox?: Sandbox | undefined;
-  readonly hostNames?: HostNames;
+  readonly names?: ProcessNames;
   /** The pids of the node. Default: its program and all that descend from it. */
   readonly listProcesses?: () => readonly number[];
   /** Called if the process ended without being killed by the harness. */
@@ -167,7 +167,7 @@ export class ServerProcess implements RealServer {
         [ASSERTION_FILE]: resolve(directory, ASSERTIONS),
       },
     };
-    const named = this.#options.hostNames?.giveTo(this.node, plain) ?? plain;
+    const named = this.#options.names?.giveTo(this.node, plain) ?? plain;
     const start = sandbox?.enclose(named, this.dataDir) ?? named;
     const [command = '', ...args] = start.command;
     const child = spawn(command, args, {

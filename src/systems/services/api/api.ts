@@ -141,10 +141,7 @@ export function api<State = Record<string, any>>(
   return {
     showsCalls: true,
     faults: (name) => chosen.map(([fault, row]) => serviceFault(name, fault, row)),
-    whyNotIn: (world) =>
-      world === 'container' || world === 'running'
-        ? 'Umpire can give the host name of an API only to simulated nodes, and to processes of this host'
-        : undefined,
+    hostName: place.host,
     async prepare({ isSimulated }) {
       const { credentialsFor } = await import('./certificates.ts');
       const { startApi } = await import('./running-api.ts');

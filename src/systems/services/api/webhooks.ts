@@ -158,7 +158,7 @@ export class Webhooks {
     const { promise, resolve } = Promise.withResolvers<Outcome>();
     const fail = (error: unknown): void => resolve({ text: messageOf(error) });
     try {
-      const options = { host: node.clientHost, port, path, method: 'POST', headers, agent: false };
+      const options = { host: node.host, port, path, method: 'POST', headers, agent: false };
       const sent = request(options, (response) => {
         readText(response).then((own) => resolve({ status: response.statusCode, text: own }), fail);
       });

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { required } from '../../../../base/assert.ts';
 import { ContainerAgent } from '../container-agent.ts';
+import type { Trust } from '../container-names.ts';
 import type { StartedServices } from '../container-world.ts';
 import type { Adoption } from '../server-container.ts';
 import { buildOrder } from './built-images.ts';
@@ -39,6 +40,8 @@ export class ComposeProject {
   readonly #waiting: ((started: Promise<unknown>) => void)[] = [];
   /** By service. */
   #containers: (readonly [string, Docker.ContainerInspectInfo])[] = [];
+  /** By service: the further members of a node. */
+  readonly #added = new Map<string, ComposeService>();
   readonly #others: OtherService[] = [];
 
   constructor(docker: Docker, system: ComposeSystem, project: Omit<Project, 'copies'>) {
@@ -70,17 +73,11 @@ export class ComposeProject {
   }
 
   /** The agents have to run. Otherwise Compose 1 puts the nodes on the default bridge. */
-  async createServices(): Promise<void> {
+  async createServices(trust: Trust | undefined): Promise<void> {
     await this.#run('up', '--no-start', '--no-recreate');
+    await this.#listContainers();
+    if (trust !== undefined) await this.#recreateNodes(trust);
     this.#write();
-    const filters = { label: [`${LABEL}.project=${this.#project.name}`] };
-    const listed = await this.#docker.listContainers({ all: true, filters });
-    this.#containers = await Promise.all(
-      listed.map(async ({ Id, Labels }) => [
-        required(Labels[`${LABEL}.service`], `the service of the container ${Id}`),
-        await this.#docker.getContainer(Id).inspect(),
-      ]),
-    );
     const sources = Object.values(projectFile(this.#system, this.#project).services)
       .flatMap(({ volumes = [] }) => volumes)
       .flatMap((volume) => mountOf(volume).source ?? []);
@@ -94,6 +91,30 @@ export class ComposeProject {
       if (this.#isNode(service) && policyOf(info).Name !== 'no')
         await this.#docker.getContainer(info.Id).update({ RestartPolicy: { Name: 'no' } });
     }
+  }
+
+  async #listContainers(): Promise<void> {
+    const filters = { label: [`${LABEL}.project=${this.#project.name}`] };
+    const listed = await this.#docker.listContainers({ all: true, filters });
+    this.#containers = await Promise.all(
+      listed.map(async ({ Id, Labels }) => [
+        required(Labels[`${LABEL}.service`], `the service of the container ${Id}`),
+        await this.#docker.getContainer(Id).inspect(),
+      ]),
+    );
+  }
+
+  /** Only a container shows the variables of its image, to which those of the trust are added. */
+  async #recreateNodes({ mounts, variablesBeside }: Trust): Promise<void> {
+    const volumes = Array.from(mounts, ([to, from]) => `${from}:${to}:ro,z`);
+    for (const [key, { Id, Config }] of this.#containers) {
+      if (!this.#isNode(key)) continue;
+      this.#added.set(key, { volumes, environment: variablesBeside(Config.Env ?? []) });
+      await this.#docker.getContainer(Id).remove({ v: true });
+    }
+    this.#write({ depends_on: undefined });
+    await this.#run('up', '--no-start', '--no-recreate');
+    await this.#listContainers();
   }
 
   assertionFiles(): ReadonlyMap<string, number | string> {
@@ -151,6 +172,12 @@ export class ComposeProject {
     for (const [key, service] of Object.entries(file.services)) {
       const isOfUser = Object.hasOwn(this.#system.file.services, key);
       Object.assign(service, replaced, isOfUser && assertionMembers(key, service, this.#project));
+      const added = this.#added.get(key);
+      if (added === undefined) continue;
+      Object.assign(service, {
+        environment: { ...service.environment, ...added.environment },
+        volumes: [...(service.volumes ?? []), ...(added.volumes ?? [])],
+      });
     }
     writeFileSync(this.#file, composeText(file));
   }
