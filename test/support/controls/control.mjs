@@ -3,7 +3,7 @@ import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { checkSetFull, mutexModel, registerModel } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
-import { postgres, redis, service } from 'umpire/services';
+import { mysql, postgres, redis, service } from 'umpire/services';
 import { link } from './link.mjs';
 
 const here = (file) => `${import.meta.dirname}/${file}`;
@@ -50,9 +50,12 @@ const inDatabase = (make, module = 'database.mjs') => (environment, { database }
   { draw: (_, id) => ({ f: 'add', value: id }), final: [{ f: 'read' }], check: checkSetFull },
 ];
 
+const MYSQL_SCHEMA = 'CREATE TABLE numbers (n INT); CREATE TABLE counter (id INT PRIMARY KEY, n INT); INSERT INTO counter VALUES (1, 0)';
+
 const systems = {
   register,
   postgres: inDatabase((options) => postgres({ schema: 'CREATE TABLE numbers (n INT)', ...options })),
+  mysql: inDatabase((options) => mysql({ schema: MYSQL_SCHEMA, ...options }), 'mysql.mjs'),
   redis: inDatabase(redis),
   cursor: inDatabase((options) => postgres({ schema: 'CREATE TABLE events (id SERIAL PRIMARY KEY, n INT)', ...options }), 'cursor.mjs'),
   lease: (environment) => [

@@ -2,6 +2,7 @@
 import { apiBugs } from './apis.ts';
 import { applicationBugs } from './applications.ts';
 import { condaBugs } from './conda.ts';
+import { mysqlBugs } from './mysql.ts';
 import { requestBugs } from './requests.ts';
 
 /** The default faults were designed with the first set in view. The others were collected afterwards. */
@@ -12,6 +13,7 @@ export const sets = [
   'applications',
   'requests',
   'apis',
+  'mysql',
 ] as const;
 
 /**
@@ -295,5 +297,6 @@ export const bugs: readonly Bug[] = [
   },
   ...applicationBugs,
   ...requestBugs,
+  ...mysqlBugs,
   ...apiBugs,
 ];

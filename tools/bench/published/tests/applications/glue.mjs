@@ -1,6 +1,6 @@
 /** What the tests of applications share. */
 import { defineSystem } from 'umpire/harness';
-import { postgres } from 'umpire/services';
+import { mysql, postgres } from 'umpire/services';
 import { environment } from '../../programs/library.mjs';
 import { systemOf } from '../glue.mjs';
 
@@ -29,3 +29,5 @@ export const rule = (options) => (process.env.PUBLISHED_ATOMIC === '1' ? { atomi
 const settings = { tcp_keepalives_idle: 10, idle_in_transaction_session_timeout: '10s' };
 
 export const database = (schema) => postgres({ schema, settings });
+
+export const mysqlDatabase = (schema) => mysql({ schema, settings: { tcp_keepalive_time: 10, idle_transaction_timeout: 10 } });

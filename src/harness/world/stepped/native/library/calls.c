@@ -220,7 +220,7 @@ static long performOnMachine(long number, union word *words) {
     case SYS_statfs:
     case SYS_fstatfs: return doStatfs(number, words);
     case SYS_getrusage: return sys(number, N(0), P(1)) ?: zeroed(P(1), sizeof(struct rusage));
-    case SYS_times: return zeroed(P(0), sizeof(struct tms)) + readClock(CLOCK_MONOTONIC) / TICK_US;
+    case SYS_times: tick(); return zeroed(P(0), sizeof(struct tms)) + readClock(CLOCK_MONOTONIC) / TICK_US;
     case SYS_getcpu: return zeroed(P(0), sizeof(int)) + zeroed(P(1), sizeof(int));
     case SYS_clock_getres:
       if (P(1)) *(struct timespec *)P(1) = timespecOf(1);
