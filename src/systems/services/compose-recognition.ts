@@ -29,6 +29,11 @@ const SIGNS = {
     server: /^(\S*\/)?(mysqld|mariadbd)(\s|$)/,
     data: /^\/var\/lib\/mysql\/?$/,
   },
+  mongodb: {
+    image: /^(mongo|mongodb-community-server)$/,
+    server: /(^|[\s/'"])mongod(\s|$)/,
+    data: /^\/data\/db\/?$/,
+  },
 } satisfies Record<string, Signs>;
 
 export type DatabaseKind = keyof typeof SIGNS;

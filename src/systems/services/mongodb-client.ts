@@ -1,6 +1,7 @@
 /** Umpire's own connections to one MongoDB server, through the official driver. */
 import type * as Driver from 'mongodb';
 import { fileOfLibrary } from '../../build/separate-libraries.ts';
+import { outside } from '../../harness/world/programs/guest.ts';
 import { ownLibrary, sharedLibrary } from '../../harness/world/programs/own-library.ts';
 import type { Login } from './description.ts';
 
@@ -11,7 +12,7 @@ const IDLE_MS = 1500;
 
 let file: string | undefined;
 let shared: typeof Driver | undefined;
-const driverFile = (): string => (file ??= fileOfLibrary('mongodb'));
+const driverFile = (): string => (file ??= outside(() => fileOfLibrary('mongodb')));
 
 export const driver = (): typeof Driver => ownLibrary(driverFile()) as typeof Driver;
 

@@ -7,6 +7,8 @@ import type { Connection } from '../../harness/interfaces/running-service.ts';
 import type { Login } from './description.ts';
 import { codeNameOf, driver, lease, userDatabases, withClient } from './mongodb-client.ts';
 
+/** Drivers use it if a URL names no database. */
+export const DEFAULT_DATABASE = 'test';
 /** A fault can cause these errors. */
 const OF_FAULT =
   /^(Interrupted\w*|Not(Writable)?Primary\w*|PrimarySteppedDown|ShutdownInProgress|Cursor(NotFound|Killed)|QueryPlanKilled|LockTimeout|NotYetInitialized|\w*TimeLimit\w*)$/;
@@ -31,25 +33,31 @@ function checked(query: object): { readonly collection: string; readonly pipelin
 
 /** The queries of one run. MongoDB returns no documents from a collection that does not exist, so a wrong name would pass in silence. */
 export class MongodbQueries {
-  readonly #database: string;
   readonly #existing = new Set<string>();
   readonly #missing = new Set<string>();
+  #database: string | undefined;
   #hasData = false;
 
-  constructor(database: string) {
+  /** Without a name, it uses the only database that has data. */
+  constructor(database: string | undefined) {
     this.#database = database;
+  }
+
+  get database(): string {
+    return this.#database ?? DEFAULT_DATABASE;
   }
 
   async #open(client: MongoClient): Promise<Db> {
     if (!this.#hasData) {
       const names = (await userDatabases(client)).map(({ databaseName }) => databaseName);
-      this.#hasData = names.includes(this.#database);
+      if (names.length === 1) this.#database ??= names[0];
+      this.#hasData = names.includes(this.database);
       if (!this.#hasData && names.length > 0)
         throw new QueryError(
-          `it reads the empty database ${this.#database}, but the data is in ${names.join(' and ')}. Set \`database\` of mongodb(), or MONGO_INITDB_DATABASE in a Compose file`,
+          `it reads the empty database ${this.database}, but the data is in ${names.join(' and ')}. Set \`database\` of mongodb(), or MONGO_INITDB_DATABASE in a Compose file`,
         );
     }
-    return client.db(this.#database);
+    return client.db(this.database);
   }
 
   async connect(at: Login): Promise<Connection> {

@@ -22,12 +22,13 @@ const CONFLICT_MS = 400;
 /** The fault `conflict` changes so many of the newest documents of a collection. */
 const NEWEST = 200;
 const HOUR_SECONDS = 3600;
+const NOT_OF_SERVER = { $not: /^(local|config)\./ };
 
 /** The running operations of the nodes, without those that wait for new data or monitor the server. */
 async function operationsOf(client: MongoClient): Promise<Document[]> {
   const ofNodes = {
     op: { $in: ['insert', 'update', 'remove', 'command'] },
-    ns: { $not: /^(local|config)\./ },
+    ns: NOT_OF_SERVER,
     'command.lsid': { $exists: true },
     client: { $exists: true },
     appName: { $ne: OWN_NAME },
@@ -59,13 +60,14 @@ const cancel = interrupting(async (client, waiting) => {
   return `has killed ${counted(waiting.length, 'operation')}`;
 });
 
-/** It aborts the open transactions, and closes the cursors. */
+/** It aborts the open transactions, and closes the change streams. */
 const terminate: CommandsAt = (at) => ({
   start: () =>
     withClient(at, async (client) => {
       const admin = client.db('admin');
       const ofNodes = {
-        $or: [{ transaction: { $exists: true } }, { type: 'idleCursor' }],
+        $or: [{ 'transaction.parameters.autocommit': false }, { 'cursor.tailable': true }],
+        ns: NOT_OF_SERVER,
         lsid: { $exists: true },
         appName: { $ne: OWN_NAME },
       };
@@ -73,7 +75,7 @@ const terminate: CommandsAt = (at) => ({
       const open = await admin.aggregate(stages).toArray();
       if (open.length === 0) return undefined;
       await admin.command({ killAllSessionsByPattern: open.map(({ lsid }) => ({ lsid })) });
-      return `has killed ${counted(open.length, 'session')} with an open transaction or cursor`;
+      return `has killed ${counted(open.length, 'session')} with a transaction or a change stream`;
     }),
 });
 

@@ -25,7 +25,7 @@ import { runCommand, withClient } from './mongodb-client.ts';
 import { mongodbMeaningOf } from './mongodb-commands.ts';
 import { mongodbMigrator, ROOT } from './mongodb-dump.ts';
 import { mongodbProtocol, WEAK } from './mongodb-protocol.ts';
-import { MongodbQueries, runText } from './mongodb-queries.ts';
+import { DEFAULT_DATABASE, MongodbQueries, runText } from './mongodb-queries.ts';
 import { mongodbRefusals } from './mongodb-refusals.ts';
 import { followersOf, formReplicaSet, roleOf, SET_NAME } from './mongodb-replica-set.ts';
 import {
@@ -138,7 +138,7 @@ export function mongodb(options: MongodbOptions = {}): UsedService<ServiceAccess
     schema: RULES.condition,
     settings: SECTIONS,
   });
-  const { image, database = 'test', schema, settings = {}, replicas = 0 } = options;
+  const { image, database = DEFAULT_DATABASE, schema, settings = {}, replicas = 0 } = options;
   if (image !== undefined && replicas > 0) throw notWithImage('replicas');
   const members = replicas + 1;
   const migrated = new MigratedData(options, mongodbMigrator);

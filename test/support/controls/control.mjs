@@ -3,7 +3,7 @@ import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { checkSetFull, mutexModel, registerModel } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
-import { mysql, postgres, redis, service } from 'umpire/services';
+import { mongodb, mysql, postgres, redis, service } from 'umpire/services';
 import { link } from './link.mjs';
 
 const here = (file) => `${import.meta.dirname}/${file}`;
@@ -52,11 +52,17 @@ const inDatabase = (make, module = 'database.mjs') => (environment, { database }
 
 const MYSQL_SCHEMA = 'CREATE TABLE numbers (n INT); CREATE TABLE counter (id INT PRIMARY KEY, n INT); INSERT INTO counter VALUES (1, 0)';
 
+async function countsAndNumbers(db) {
+  await db.createCollection('numbers');
+  await db.collection('counts').insertOne({ added: 0 });
+}
+
 const systems = {
   register,
   postgres: inDatabase((options) => postgres({ schema: 'CREATE TABLE numbers (n INT)', ...options })),
   mysql: inDatabase((options) => mysql({ schema: MYSQL_SCHEMA, ...options }), 'mysql.mjs'),
   redis: inDatabase(redis),
+  mongodb: inDatabase((options) => mongodb({ schema: countsAndNumbers, ...options }), 'mongodb.mjs'),
   cursor: inDatabase((options) => postgres({ schema: 'CREATE TABLE events (id SERIAL PRIMARY KEY, n INT)', ...options }), 'cursor.mjs'),
   lease: (environment) => [
     defineSystem({ module: here('lease.mjs'), uses: { db: redis() }, environment }),

@@ -2,6 +2,7 @@
 import { apiBugs } from './apis.ts';
 import { applicationBugs } from './applications.ts';
 import { condaBugs } from './conda.ts';
+import { mongodbBugs } from './mongodb.ts';
 import { mysqlBugs } from './mysql.ts';
 import { requestBugs } from './requests.ts';
 
@@ -14,6 +15,7 @@ export const sets = [
   'requests',
   'apis',
   'mysql',
+  'mongodb',
 ] as const;
 
 /**
@@ -299,4 +301,5 @@ export const bugs: readonly Bug[] = [
   ...requestBugs,
   ...mysqlBugs,
   ...apiBugs,
+  ...mongodbBugs,
 ];

@@ -44,6 +44,19 @@ export const DATABASES: Readonly<Record<DatabaseKind, KnownDatabase>> = {
     configuration: /provider\s*=\s*"mysql"|^[^#\n]*django\.(contrib\.gis\.)?db\.backends\.mysql/m,
     main: { account: 'The user and the database are app', example: SQL_EXAMPLE },
   },
+  mongodb: {
+    title: 'MongoDB',
+    key: 'db',
+    variable: 'MONGODB_URI',
+    npm: /^(mongodb|mongoose|monk|agenda|@typegoose\/typegoose|@(nestjs\/mongoose|mikro-orm\/mongodb))$/,
+    python:
+      /^(pymongo|motor|beanie|odmantic|(flask-)?mongoengine|flask-pymongo|django-mongodb-backend)$/,
+    configuration: /provider\s*=\s*"mongodb"|^[^#\n]*ENGINE.*django_mongodb_backend/m,
+    main: {
+      account: 'The user is root in the database admin, and the data is in the database test',
+      example: "{ collection: 'orders', pipeline: [{ $project: { _id: 1 } }] }",
+    },
+  },
   redis: {
     title: 'Redis',
     key: 'redis',

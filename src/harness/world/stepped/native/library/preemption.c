@@ -9,7 +9,7 @@
 enum { MOST_COMPARISONS = 64, MOST_CALLS = 8, ALLOCATION_DOUBLINGS = 12 };
 /* A thread that has allocated so often without waiting has used about so much time. This also lets others end a loop of polling. */
 enum { LONG_ALLOCATIONS = 1 << 22, LONG_US = 200000 };
-/* The same for mutexes. A loop that waits for another thread may call nothing else. */
+/* The same for mutexes that are taken without any allocation in between, as in a loop that waits for another thread. */
 enum { LONG_LOCKS = 1 << 16, LONG_LOCKS_US = 4000 };
 /* Threads count as concurrent for so long after one has followed another. */
 enum { CONCURRENT_US = 50000 };
@@ -127,6 +127,7 @@ REPLACES int memcmp(const void *left, const void *right, size_t size) {
 }
 
 void countAllocation(size_t size) {
+  locksLeft = LONG_LOCKS;
   if (size < LARGE_BYTES && --allocationsLeft == 0) syscall(CALL_INTERRUPT);
 }
 
@@ -140,7 +141,7 @@ void findMutexFunctions(void) {
 }
 
 static void countLock(void) {
-  if (isServing && --locksLeft == 0) syscall(CALL_INTERRUPT);
+  if (--locksLeft == 0) syscall(CALL_INTERRUPT);
 }
 
 REPLACES int pthread_mutex_lock(pthread_mutex_t *mutex) {
