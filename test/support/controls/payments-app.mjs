@@ -61,7 +61,9 @@ async function route(request) {
   return isSigned ? await takeEvent(JSON.parse(body)) : [401, 'wrong signature'];
 }
 
-createServer(async (request, response) => {
+async function serve(request, response) {
   const [status, body = {}] = await route(request).catch((error) => [503, error.message]);
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
-}).listen(Number(PORT), HOST);
+}
+
+createServer((request, response) => void serve(request, response)).listen(Number(PORT), HOST);
