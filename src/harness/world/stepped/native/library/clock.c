@@ -31,10 +31,18 @@ bool isValidTime(const struct timespec *time) {
   return !time || (time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec <= 999999999);
 }
 
+/*
+ * In a loop that only reads the clock, every so many readings take twice as long. A program that compares pairs of readings, to measure
+ * the resolution of a coarse clock, could otherwise see each step of that clock between two pairs.
+ */
+enum { UNEVEN_READINGS = 4099 };
+static int readingsInRow;
+
 /* Reading a clock or polling in vain takes a microsecond. So no two readings are equal, and a loop that waits in this way ends. */
 void tick(void) {
   if (isFarAhead()) sleepFor(0);
-  shared->readUs = clockUs() + 1;
+  readingsInRow = shared->readUs < shared->nowUs ? 1 : (readingsInRow + 1) % UNEVEN_READINGS;
+  shared->readUs = clockUs() + (readingsInRow == 0 ? 2 : 1);
   useProcessor(1);
 }
 
