@@ -151,7 +151,7 @@ export function checkCounts(
   if (unsent !== undefined && unsent.isOwn !== true && isEarly !== true)
     findings.add(unsentRows(name, unsent, time));
   const hasOtherKinds = !namesOperations && new Set(writes.map(({ f }) => f)).size > 1;
-  reportLoss(findings, name, lost, acknowledged.length, hasOtherKinds);
+  reportLoss(findings, invariant, lost, acknowledged.length, hasOtherKinds);
   return result();
 }
 
@@ -228,7 +228,7 @@ function unsentRows(
 
 function reportLoss(
   findings: Findings,
-  name: string,
+  invariant: Invariant,
   lost: readonly Operation[],
   acknowledged: number,
   hasOtherKinds: boolean,
@@ -238,7 +238,9 @@ function reportLoss(
   const advice = hasOtherKinds
     ? `. If the query is not about ${first.f}, name its operations in \`of\``
     : '';
-  const message = `${operationText(first)} succeeded, but the query of "${name}" does not return it${advice}`;
+  const { name, by } = invariant;
+  const what = by === undefined ? 'it' : `its ${by} ${valueOf(first, invariant)}`;
+  const message = `${operationText(first)} succeeded, but the query of "${name}" does not return ${what}${advice}`;
   findings.noteLoss(lost.map(endOf), acknowledged);
   findings.add({
     ...anomaly('element-lost', message, first),

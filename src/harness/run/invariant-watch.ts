@@ -169,9 +169,10 @@ export class InvariantWatch {
     // The id of an entity is unknown if the response to its creation was lost.
     const knowsAllValues = isRequired && invariant.by === undefined;
     const unsent = knowsAllValues ? added.filter(([first]) => !sentByAny.has(first)) : [];
-    const isChecked = (value: string): boolean =>
-      !mayRepeat && !initial.has(value) && (sent.has(value) || !knowsAllValues);
-    const twice = [...byValue].find(([value, own]) => own.length > 1 && isChecked(value));
+    const isRepeated = ([value, { length }]: [string, Row[]]): boolean =>
+      length > Math.max(1, initial.get(value) ?? 0) &&
+      (!knowsAllValues || (sent.has(value) && !initial.has(value)));
+    const twice = mayRepeat ? undefined : byValue.entries().find(isRepeated);
     const before = this.#counts;
     this.#counts = { sent: values.length, unsent: unsent.length };
     if (unsent.length > before.unsent && values.length <= before.sent)

@@ -110,6 +110,12 @@ const dataRows = [
     expected: PASS,
   },
   {
+    title: 'a value that existed before is stored again',
+    schema: `${TABLE}; INSERT INTO orders VALUES (0)`,
+    invariant: { atMostOnce: 'SELECT 0 FROM orders' },
+    expected: /^violation: Invariant broken: rule: its query returns 0 in \d+ rows/,
+  },
+  {
     title: 'a query that fails while the data is wrong',
     schema: TABLE,
     invariant: { alwaysEmpty: 'SELECT WHERE (SELECT id FROM orders) < 0' },

@@ -7,7 +7,7 @@
  *   mayUse     the only faults of the default run
  *   expected   the pattern of the verdict, its sentence and its reasons
  */
-const LOST = /^violation: Acknowledged write lost/;
+const LOST = /^violation: Acknowledged write lost.*does not return its order \d+/s;
 const TWICE = /^violation: Duplicate: pay \d+ by client \d.* took effect more than once/;
 const UNPAID = /^violation: Invariant broken: a charged order is paid/;
 
