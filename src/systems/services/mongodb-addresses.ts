@@ -25,6 +25,7 @@ function byMessages(change: (message: Buffer) => Buffer): (chunk: Buffer) => Buf
   let waitingBytes = 0;
   let wantedBytes = 4;
   let isReadable = true;
+  let isFirst = true;
   return (chunk) => {
     if (!isReadable) return chunk;
     waiting.push(chunk);
@@ -33,13 +34,14 @@ function byMessages(change: (message: Buffer) => Buffer): (chunk: Buffer) => Buf
     let rest = Buffer.concat(waiting);
     const messages: Buffer[] = [];
     for (;;) {
-      const size = rest.length < 4 ? 4 : sizeOfMessage(rest);
+      const size = rest.length < 4 ? 4 : sizeOfMessage(rest, isFirst);
       isReadable = size !== undefined;
       if (size === undefined) return Buffer.concat([...messages, rest]);
       wantedBytes = size;
       if (rest.length < size) break;
       messages.push(change(rest.subarray(0, size)));
       rest = rest.subarray(size);
+      isFirst = false;
     }
     waiting = [rest];
     waitingBytes = rest.length;

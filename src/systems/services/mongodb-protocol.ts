@@ -52,8 +52,8 @@ export const mongodbProtocol: Protocol = ({ message, acknowledged, holds, settle
   let isInStep = true;
 
   function* requests(): Parser {
-    while (isInStep) {
-      const request = yield* readMessage();
+    for (let isFirst = true; isInStep; isFirst = false) {
+      const request = yield* readMessage(isFirst);
       if (request === undefined) break;
       const { id, body, hasMoreToCome } = request;
       // Umpire's own session loads the data, and another server's copies it.
@@ -92,8 +92,8 @@ export const mongodbProtocol: Protocol = ({ message, acknowledged, holds, settle
   }
 
   function* replies(): Parser {
-    while (isInStep) {
-      const reply = yield* readMessage();
+    for (let isFirst = true; isInStep; isFirst = false) {
+      const reply = yield* readMessage(isFirst);
       if (reply === undefined) break;
       const request = unanswered.get(reply.responseTo);
       unanswered.delete(reply.responseTo);

@@ -14,6 +14,8 @@ const OP_MSG = 2013;
 const HAS_CHECKSUM = 1;
 const MORE_TO_COME = 2;
 const CHECKSUM_BYTES = 4;
+/** An alert and a handshake. */
+const TLS_RECORDS = [0x15, 0x16];
 /** By the numbers of the compressors. Node.js has no Snappy, which has the number 1. */
 const EXPANDERS: Readonly<Record<number, (bytes: Buffer) => Buffer>> = {
   0: (bytes) => bytes,
@@ -35,10 +37,11 @@ export interface Message {
   readonly body: Document;
 }
 
-/** Returns undefined if no message can begin with these four bytes, as with TLS. */
-export function sizeOfMessage(start: Uint8Array): number | undefined {
+/** Returns undefined if no message can begin with these four bytes. The first of a direction may also begin TLS. */
+export function sizeOfMessage(start: Uint8Array, isFirst: boolean): number | undefined {
   const size = viewOf(start).getInt32(0, true);
-  const isTls = start[0] === 0x16 && start[1] === 3 && (start[2] as number) <= 4 && size > 0xffff;
+  const isTls =
+    isFirst && TLS_RECORDS.includes(start[0] as number) && start[1] === 3 && size > 0xffff;
   return size < HEADER_BYTES || size > MOST_BYTES || isTls ? undefined : size;
 }
 
@@ -66,6 +69,7 @@ function joinSections(bytes: Buffer): Document {
   const lists: Record<string, Document[]> = {};
   for (let at = 0; at < bytes.length;) {
     const end = at + 1 + bytes.readInt32LE(at + 1);
+    if (end <= at + 4) throw new Error('a section of a message has a wrong length');
     if (bytes[at] === 0) body = decodeAt(bytes, at + 1);
     else {
       const nameEnd = bytes.indexOf(0, at + 5);
@@ -99,9 +103,9 @@ function decode(bytes: Buffer): Message | undefined {
 }
 
 /** Returns undefined if this and the later messages cannot be read. */
-export function* readMessage(): Generator<Want, Message | undefined, Uint8Array> {
+export function* readMessage(isFirst: boolean): Generator<Want, Message | undefined, Uint8Array> {
   const start = yield { take: 4 };
-  const size = sizeOfMessage(start);
+  const size = sizeOfMessage(start, isFirst);
   return size === undefined ? undefined : decode(Buffer.concat([start, yield { take: size - 4 }]));
 }
 

@@ -75,6 +75,12 @@ test.each<Files>([
   expect(await written({ ...FLASK, ...files })).toContain('{ db: postgres(), redis: redis() }');
 });
 
+test('a driver of MongoDB gives its service and a pipeline as the example', async () => {
+  const text = await written({ ...FLASK, 'requirements.txt': 'flask\npymongo' });
+  expect(text).toContain('uses: { db: mongodb() }');
+  expect(text).toContain("{ collection: 'orders', pipeline:");
+});
+
 test('comments and descriptions name no dependency', async () => {
   const files = {
     'requirements.txt': 'flask  # not redis\n# psycopg',
