@@ -23,7 +23,10 @@ done
 PATH=$folder:$PATH
 case $server in *mariadbd) flavor=mariadb ;; *) flavor=mysql ;; esac`;
 
-export const VERSION_SCRIPT = `${FIND}\n"$server" --version`;
+/** A thread of MySQL stays busy at its start, so that the simulated time stands still. */
+export const VERSION_SCRIPT = `${FIND}
+"$server" --version
+[ $flavor = mariadb ] || { echo 'error: only MariaDB can be simulated, and the first server in the PATH is MySQL' >&2; exit 1; }`;
 
 /** A MariaDB server that finds this file in its data keeps a binary log. */
 export const BINLOG_INDEX = 'binlog.index';

@@ -1,4 +1,4 @@
-/** An image with this host's PostgreSQL and Redis. The engine keeps it, because packing takes seconds. */
+/** Images with this host's databases. The engine keeps them, because packing takes seconds. */
 import { execFileSync } from 'node:child_process';
 import { type Engine, findEngine } from '../../../src/harness/world/container/docker.ts';
 import { hostBaseTag, packHostBase } from '../../../src/harness/world/container/image-base.ts';
@@ -21,8 +21,18 @@ const DATABASES = {
   ],
 };
 
-export async function databaseImage(): Promise<string> {
-  const tag = hostBaseTag(DATABASES);
+export const MARIADB = {
+  name: 'mariadb',
+  needed: [
+    ...'sh rm mkdir ls id grep sed chmod chown dirname cat expr tr uname'.split(' '),
+    ...['mariadbd', 'mariadb-install-db', 'my_print_defaults'],
+  ],
+  wanted: [],
+  trees: ['/usr/share/mysql', '/etc/passwd'],
+};
+
+export async function databaseImage(content = DATABASES): Promise<string> {
+  const tag = hostBaseTag(content);
   if (execFileSync('docker', ['images', '-q', tag], { encoding: 'utf8' }) !== '') return tag;
-  return await packHostBase(((await findEngine()) as Engine).docker, DATABASES);
+  return await packHostBase(((await findEngine()) as Engine).docker, content);
 }

@@ -39,6 +39,16 @@ test.each([
   expect(await written({ main: 'lib/main.js', scripts })).toContain(expected);
 });
 
+test('a driver of MySQL gives mysql(), and a schema of Prisma decides between two drivers', async () => {
+  const scripts = { start: 'node a.js', migrate: 'knex' };
+  const text = await written({ scripts, dependencies: { mysql2: '3' } });
+  expect(text).toContain("uses: { db: mysql({ migrate: 'npm run migrate' }) }");
+  expect(text).toContain('invariants: {');
+  const schema = { 'prisma/schema.prisma': 'datasource db { provider = "mysql" }' };
+  const both = await written({ scripts, dependencies: { pg: '8', mysql2: '3' } }, schema);
+  expect(both).toContain("import { mysql } from 'umpire/services'");
+});
+
 test('the dependencies give the services, and a script the migration', async () => {
   const scripts = { start: 'node a.js', 'migrate:down': 'undo', 'db:migrate': 'knex' };
   const text = await written({ scripts, dependencies: { pg: '8', bullmq: '5' } });
