@@ -48,6 +48,12 @@ test('a client that trusts the authority exchanges data', async () => {
   expect((await buffer(client)).equals(LONG)).toBe(true);
 });
 
+test.for(['X25519', 'P-256', 'P-384', 'P-521'])('a client may offer only %s', async (ecdhCurve) => {
+  const { client } = await connectWith({ ecdhCurve });
+  client.write(LONG);
+  expect((await buffer(client)).equals(LONG)).toBe(true);
+});
+
 test.for([
   [{ servername: 'other.example' }, /altnames/],
   [{ ca: credentialsFor(HOST, 'other').authority }, /verify|signature/],
