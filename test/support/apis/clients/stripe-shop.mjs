@@ -12,11 +12,14 @@ async function route(request) {
   return await stripe.paymentIntents.capture(event.data.object.id);
 }
 
-createServer(async (request, response) => {
+async function respond(request, response) {
   try {
     const intent = await route(request);
     response.end(intent.id);
   } catch (error) {
     response.writeHead(502).end(error.message);
   }
-}).listen(Number(process.env.PORT), process.env.HOST);
+}
+
+const server = createServer((request, response) => void respond(request, response));
+server.listen(Number(process.env.PORT), process.env.HOST);
