@@ -182,7 +182,7 @@ export interface WorkloadDefinition<
    */
   readonly invariants?: Readonly<Record<string, InvariantDefinition>>;
   /**
-   * Checks without any query that two overlapping operations change PostgreSQL as they would one after the other, and that an operation
+   * Checks without any query that two overlapping operations change the database as they would one after the other, and that an operation
    * with a fault happens completely or not at all. To accept a finding, write `{ accept: ['its name'] }`. Default: false.
    */
   readonly atomic?: AtomicDefinition;

@@ -168,7 +168,7 @@ export interface ModuleDefinition<Port extends string = string, Uses = object, E
 export interface CommandDefinition<Port extends string = string, Uses = object> {
   /**
    * A shell command, or an array with a program and its arguments. Each node runs it in the folder of the test file, with the environment
-   * variables `PORT` and `HOST`. `DATABASE_URL` points to the first PostgreSQL server in `uses`, and `REDIS_URL` to the first Redis server.
+   * variables `PORT` and `HOST`. `DATABASE_URL` points to the first SQL database in `uses`, and `REDIS_URL` to the first Redis server.
    * `DATABASE_READ_URL` and `REDIS_READ_URL` point to their replicas.
    */
   readonly command: string | readonly string[];

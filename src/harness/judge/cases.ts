@@ -72,7 +72,7 @@ export function checkAtomic(evidence: Evidence): CheckResult {
   const summary =
     evidence.plan.cases === undefined
       ? 'it needs the cases of the default run, which a run with --nemesis, a script or no database does not have'
-      : 'no case could be compared. It needs postgres() in `uses` or its server in the Compose file, connections without TLS, and requests that can run again on fresh data';
+      : 'no case could be compared. It needs a database such as postgres() in `uses` or its server in the Compose file, connections without TLS, and requests that can run again on fresh data';
   return { ...result, summary };
 }
 

@@ -10,7 +10,7 @@ export interface ServiceAccess {
   readonly readUrl: string;
   readonly host: string;
   readonly port: number;
-  /** The random password of a real PostgreSQL or Redis server. All URLs contain it. */
+  /** The random password of a real database server. All URLs contain it. */
   readonly password: string | undefined;
   /** The URL of the primary, bypassing network faults and the pooler. Use it in test code that inspects the data. */
   readonly directUrl: string;
