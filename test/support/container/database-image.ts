@@ -25,10 +25,10 @@ export const MARIADB = {
   name: 'mariadb',
   needed: [
     ...'sh rm mkdir ls id grep sed chmod chown dirname cat expr tr uname'.split(' '),
-    ...['mariadbd', 'mariadb-install-db', 'my_print_defaults'],
+    'mariadb-install-db',
   ],
   wanted: [],
-  trees: ['/usr/share/mysql', '/etc/passwd'],
+  trees: ['/usr/sbin/mariadbd', '/usr/bin/my_print_defaults', '/usr/share/mysql', '/etc/passwd'],
 };
 
 export async function databaseImage(content = DATABASES): Promise<string> {

@@ -66,12 +66,11 @@ static long doCloseRange(unsigned first, unsigned last, int flags) {
   return result;
 }
 
-/* The machine has one user, who owns all files and stands for root. So a file that is given to root keeps its owner. */
-static union word *withoutRoot(union word *words, int owner) {
-  for (int at = owner; at <= owner + 1; at++) {
-    if ((uid_t)N(at) == 0) N(at) = -1;
-  }
-  return words;
+/* Root has no id on the machine. A file of its disk that is given to root keeps its owner, and a file of the host may not be given away. */
+static long doChown(int folder, const char *path, uid_t owner, gid_t group, int flags) {
+  union word *words = WORDS(folder, path, owner == 0 ? -1 : (long)owner, group == 0 ? -1 : (long)group, flags);
+  if (owner == 0 && sys(SYS_fchownat, folder, path, -1, -1, flags) == -EROFS) return -EPERM;
+  return changeStatus(SYS_fchownat, words, folder, path, flags);
 }
 
 static long performOnPath(long number, union word *words) {
@@ -86,7 +85,7 @@ static long performOnPath(long number, union word *words) {
     case SYS_renameat: return doRename(N(0), P(1), N(2), P(3), 0);
     case SYS_renameat2: return doRename(N(0), P(1), N(2), P(3), N(4));
     case SYS_fchmodat: return changeStatus(number, words, N(0), P(1), 0);
-    case SYS_fchownat: return changeStatus(number, withoutRoot(WORDS(N(0), N(1), N(2), N(3), N(4)), 2), N(0), P(1), N(4));
+    case SYS_fchownat: return doChown(N(0), P(1), N(2), N(3), N(4));
     case SYS_faccessat: return sys(number, N(0), pathInRun(P(1)), N(2));
     case SYS_readlinkat: return doReadlink(N(0), P(1), P(2), N(3));
     case SYS_inotify_add_watch: return doAddWatch(N(0), P(1), N(2));
@@ -104,8 +103,8 @@ static long performOnPath(long number, union word *words) {
     case SYS_link: return performOnPath(SYS_linkat, WORDS(AT_FDCWD, N(0), AT_FDCWD, N(1)));
     case SYS_rename: return doRename(AT_FDCWD, P(0), AT_FDCWD, P(1), 0);
     case SYS_chmod: return changeStatus(number, words, AT_FDCWD, P(0), 0);
-    case SYS_chown: return performOnPath(SYS_fchownat, WORDS(AT_FDCWD, N(0), N(1), N(2), 0));
-    case SYS_lchown: return performOnPath(SYS_fchownat, WORDS(AT_FDCWD, N(0), N(1), N(2), AT_SYMLINK_NOFOLLOW));
+    case SYS_chown: return doChown(AT_FDCWD, P(0), N(1), N(2), 0);
+    case SYS_lchown: return doChown(AT_FDCWD, P(0), N(1), N(2), AT_SYMLINK_NOFOLLOW);
     case SYS_access: return sys(number, pathInRun(P(0)), N(1));
     case SYS_readlink: return doReadlink(AT_FDCWD, P(0), P(1), N(2));
 #endif
@@ -132,7 +131,7 @@ static long performOnDescriptor(long number, union word *words) {
     case SYS_fstat: return doStat(N(0), "", P(1), AT_EMPTY_PATH);
     case SYS_getdents64: return doGetdents(N(0), P(1), N(2));
     case SYS_fchmod: return changeStatus(number, words, N(0), NULL, 0);
-    case SYS_fchown: return changeStatus(number, withoutRoot(WORDS(N(0), N(1), N(2)), 1), N(0), NULL, 0);
+    case SYS_fchown: return doChown(N(0), "", N(1), N(2), AT_EMPTY_PATH);
     case SYS_fcntl: return doFcntl(N(0), N(1), P(2));
     case SYS_flock: return doFlock(N(0), N(1));
     case SYS_dup3: return doDup(number, words);
