@@ -57,7 +57,8 @@ test('real members reach each other only through their links, and elect another 
 });
 
 test('a simulated run with a crash repeats exactly', async () => {
-  const options = '--world simulation --nodes 1 --nemesis db-kill --time-limit 1s --runs 1 --twice 100';
+  const options =
+    '--world simulation --nodes 1 --nemesis db-kill --time-limit 1s --runs 1 --twice 100';
   const { output } = await runStack(FILE, options, { FIXED: '1' });
   expect(output).toContain('✓ PASS');
 });
