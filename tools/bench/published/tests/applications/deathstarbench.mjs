@@ -1,10 +1,10 @@
-/** The guarantee: a new post is never rejected as a duplicate. */
-import assert from 'node:assert';
+/** The guarantee: each post is in a timeline once. Every run also checks that no request fails without a fault. */
 import { defineWorkload } from 'umpire/harness';
 import { mongodb } from 'umpire/services';
 import { restServiceOf, rule } from './glue.mjs';
 
 const db = mongodb({ schema: (db) => db.collection('timelines').createIndex({ user: 1 }, { unique: true }) });
+const posts = { collection: 'timelines', pipeline: [{ $unwind: '$posts' }, { $project: { _id: 0, posts: 1 } }] };
 
 export const workload = defineWorkload(restServiceOf('deathstarbench', { db }), {
   name: 'timelines',
@@ -12,9 +12,5 @@ export const workload = defineWorkload(restServiceOf('deathstarbench', { db }), 
     signUp: { path: '/users', body: (id) => ({ name: `user${id}` }), creates: 'user' },
     post: { path: '/users/{user}/posts', body: (post) => ({ post }) },
   },
-  ...rule({
-    check(operations) {
-      for (const { completion } of operations) assert.doesNotMatch(completion?.error ?? '', /duplicate key/, 'a new post was rejected as a duplicate');
-    },
-  }),
+  ...rule({ invariants: { 'each post is in a timeline': { exactlyOnce: posts, of: 'post' } } }),
 });
