@@ -39,6 +39,12 @@ async function standForElection(at: Login): Promise<void> {
   }
 }
 
+/** A server in a container listens on another address than the one at which Umpire reaches it. */
+export async function ownAddressOf(at: Login): Promise<HostAndPort> {
+  const { bindIp, port } = (await runCommand(at, { getCmdLineOpts: 1 })).parsed.net;
+  return { host: bindIp === '0.0.0.0' ? '127.0.0.1' : bindIp, port };
+}
+
 /** `members` has the addresses at which the first server reaches all of them. */
 export async function formReplicaSet(first: Login, members: readonly HostAndPort[]): Promise<void> {
   const hosts = members.map((member, _id) => ({ _id, host: addressOf(member) }));

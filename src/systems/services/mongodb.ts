@@ -27,7 +27,13 @@ import { mongodbMigrator, ROOT } from './mongodb-dump.ts';
 import { mongodbProtocol, WEAK } from './mongodb-protocol.ts';
 import { DEFAULT_DATABASE, MongodbQueries, runText } from './mongodb-queries.ts';
 import { mongodbRefusals } from './mongodb-refusals.ts';
-import { followersOf, formReplicaSet, roleOf, SET_NAME } from './mongodb-replica-set.ts';
+import {
+  followersOf,
+  formReplicaSet,
+  ownAddressOf,
+  roleOf,
+  SET_NAME,
+} from './mongodb-replica-set.ts';
 import {
   type CommonServiceOptions,
   commonOptionsOf,
@@ -161,10 +167,7 @@ export function mongodb(options: MongodbOptions = {}): UsedService<ServiceAccess
     weaknessOf: ({ kind }) => (kind.includes(WEAK) ? WEAK_WRITES : undefined),
     translator: mongodbTranslator,
     async form(first, peers) {
-      await formReplicaSet(
-        first,
-        image === undefined ? peers : [{ host: 'localhost', port: PORT }],
-      );
+      await formReplicaSet(first, image === undefined ? peers : [await ownAddressOf(first)]);
       const { password: pwd } = first;
       if (pwd !== undefined) await runCommand(first, { createUser: ROOT, pwd, roles: ['root'] });
     },
