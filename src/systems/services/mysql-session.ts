@@ -1,5 +1,5 @@
 /** The harness's own connections to a MySQL or MariaDB server. */
-import type { Connection, FieldPacket } from 'mysql2/promise';
+import type * as Driver from 'mysql2/promise';
 import { fileOfLibrary } from '../../build/separate-libraries.ts';
 import { outside } from '../../harness/world/programs/guest.ts';
 import { sharedLibrary } from '../../harness/world/programs/own-library.ts';
@@ -9,7 +9,7 @@ import { OWN_NAME, textOfValue } from './mysql-packets.ts';
 export type RawRow = readonly (Buffer | null)[];
 
 export interface RawResult {
-  readonly fields: readonly FieldPacket[];
+  readonly fields: readonly Driver.FieldPacket[];
   readonly rows: readonly RawRow[];
 }
 
@@ -21,13 +21,11 @@ export const OTHERS = `information_schema.PROCESSLIST WHERE COMMAND NOT IN ('Dae
   AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user') AND IS_USED_LOCK(CONCAT('${OWN_NAME} ', ID)) IS NULL`;
 const NO_SUCH_SESSION = 1094;
 
-let driver: typeof import('mysql2/promise') | undefined;
+let driver: typeof Driver | undefined;
 
 /** All runs can share one instance, because it keeps no state outside of its connections. */
-function loadDriver(): NonNullable<typeof driver> {
-  driver ??= sharedLibrary(outside(() => fileOfLibrary('mysql2/promise'))) as NonNullable<
-    typeof driver
-  >;
+function loadDriver(): typeof Driver {
+  driver ??= sharedLibrary(outside(() => fileOfLibrary('mysql2/promise'))) as typeof Driver;
   return driver;
 }
 
@@ -38,10 +36,10 @@ export const errorNumberOf = (error: unknown): number | undefined =>
 
 /** Its calls reject with the first error. */
 export class Session {
-  readonly connection: Connection;
+  readonly connection: Driver.Connection;
   isClosed = false;
 
-  private constructor(connection: Connection) {
+  private constructor(connection: Driver.Connection) {
     this.connection = connection;
     const end = (): void => {
       this.isClosed = true;
@@ -75,10 +73,12 @@ export class Session {
   /** Resolves with the result of each statement that returns rows. */
   async results(sql: string): Promise<RawResult[]> {
     const options = { sql, rowsAsArray: true, typeCast: false, timeout: ANSWER_MS };
-    const [rows, fields = []] = await this.connection.query(options).catch((error: unknown) => {
+    const [rows, described] = await this.connection.query(options).catch((error: unknown) => {
       if ((error as { readonly sqlState?: string }).sqlState === undefined) this.close();
       throw error;
     });
+    // A statement without rows has no fields, although the type says so.
+    const fields = Array.isArray(described) ? described : [];
     const isOne = fields[0] !== undefined && !Array.isArray(fields[0]);
     const results = isOne
       ? [{ fields, rows }]
