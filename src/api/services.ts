@@ -6,14 +6,13 @@ export type { Connection } from '../harness/interfaces/running-service.ts';
 export { readLine } from '../harness/messages/wire-tap/stream-parser.ts';
 export type { ServiceAccess } from '../systems/services/access.ts';
 export {
-  type ApiAccess,
-  type ApiClient,
   type ApiLinkFault,
   type ApiOptions,
   api,
 } from '../systems/services/api/api.ts';
 export type { ApiFault } from '../systems/services/api/disturbance.ts';
 export type { ApiCall, ApiResponse, Route } from '../systems/services/api/routes.ts';
+export type { ApiAccess, ApiClient } from '../systems/services/api/running-api.ts';
 export type { WebhookOptions } from '../systems/services/api/webhooks.ts';
 export type { SimulatedServer } from '../systems/services/controls.ts';
 export type {

@@ -70,7 +70,7 @@ export interface Invariant {
    * - The others are in `COUNTS`. They too apply once the system has settled.
    */
   readonly kind: 'always-empty' | 'eventually-empty' | keyof typeof COUNTS;
-  readonly query: Query;
+  readonly query: string | object;
   /** The kind of entity whose ids the query returns. Otherwise it returns the values of the operations. */
   readonly by: string | undefined;
   /** The name of the service. It may be left out if only one service takes queries. */

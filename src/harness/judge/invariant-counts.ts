@@ -89,7 +89,7 @@ export function checkCounts(
   writes: readonly Operation[],
   { value: observation, time }: Observed,
 ): CheckResult {
-  const { name, namesOperations } = invariant;
+  const { name, by, namesOperations } = invariant;
   const { isRequired, mayRepeat } = required(countOf(invariant), 'the count of an invariant');
   const { values = [], foreign = 0, sinceIndex, isEarly, unsent, repeated } = observation;
   const findings = new Findings();
@@ -123,13 +123,15 @@ export function checkCounts(
     const isDue = isRequired && isEarly !== true;
     if (success !== undefined) acknowledged.push(success);
     if (success !== undefined && count === 0 && isDue) lost.push(success);
-    const returned = `the query of "${name}" returns ${value}`;
+    const returned = `the query of "${name}" returns ${by === undefined ? '' : `${by} `}${value}`;
     if (count > 1 && isRequired && !mayRepeat) {
       const hasTimes = value === repeated?.value && repeated.timesNs !== undefined;
       const causes = hasTimes ? causesOf(repeated, senders) : undefined;
       const [cause = success ?? first, ...others] = causes?.operations ?? [];
+      const listed = others.slice(0, WRITERS_MAX).map(operationText).join(' and ');
+      const text = `${returned} in ${count} rows${listed && `, counting ${listed}`}`;
       findings.add({
-        ...duplicate('element-twice', `${returned} in ${count} rows`, cause, ...others),
+        ...duplicate('element-twice', text, cause, ...others),
         ...(causes && { story: causes.story }),
       });
     } else if (count > 0 && senders.every(isRefused) && isDue) {

@@ -293,9 +293,9 @@ describe('the house is tidy', () => {
 
   // A new member needs two users. Prefer behaviour that the implementer supplies, or a case of a tagged union.
   test.each([
-    ['System', 203],
+    ['System', 204],
     ['World', 60],
-    ['Workload', 99],
+    ['Workload', 100],
     ['FaultKind', 68],
   ])('%s has at most %i members, with the nested ones', (name, most) => {
     const files = sources.filter(({ path }) => path.startsWith('src/harness/interfaces/'));

@@ -52,7 +52,10 @@ function passingOn(
 function relay(inner: Socket, isSecure: boolean, { site, name, target, fail }: Relay): SocketOwner {
   const { host, credentials } = name;
   const refuse = (what: string): void =>
-    site.refuse(`${inner.remote.name} uses ${what} for ${host}, which cannot be simulated`);
+    site.fail(
+      `${inner.remote.name} uses ${what} for ${host}, which cannot be simulated`,
+      'Use --world process.',
+    );
   let tls: TlsServer | undefined;
   let isNew = true;
   const fromService = (bytes: Uint8Array): void => (tls ? tls.write(bytes) : send(inner, bytes));

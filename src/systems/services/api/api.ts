@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { OwnFaults } from '../../../harness/define/checked-names.ts';
 import type { HostName } from '../../../harness/interfaces/host-name.ts';
-import type { RecordedCall } from '../../../harness/interfaces/invariant.ts';
 import type { UsedService } from '../../../harness/interfaces/used-service.ts';
 import { serviceFault } from '../../../harness/nemesis/service-faults.ts';
 import {
@@ -17,6 +16,7 @@ import {
 import type { ApiFault } from './disturbance.ts';
 import { faultRows } from './faults.ts';
 import { ROUTE_KEY, type Route, Router } from './routes.ts';
+import type { ApiAccess } from './running-api.ts';
 import type { WebhookOptions } from './webhooks.ts';
 
 /** The options of `api`. */
@@ -37,20 +37,6 @@ export interface ApiOptions<State> {
 export type ApiLinkFault =
   | ('reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment' | 'half-open')
   | ('blackhole' | 'cut' | 'delay');
-
-/** The address of an `api` without its host name and without TLS. It is for an application whose base URL the test sets. */
-export interface ApiAccess {
-  readonly url: string;
-  readonly host: string;
-  readonly port: number;
-}
-
-/** What the function of an invariant gets for an `api`. */
-export interface ApiClient<State> {
-  readonly state: State;
-  /** The calls that it has carried out, in their order. */
-  readonly calls: readonly RecordedCall[];
-}
 
 const TIMEOUT_MS = 3000;
 const LONGEST_TIMEOUT_MS = 120_000;

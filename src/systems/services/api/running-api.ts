@@ -2,6 +2,7 @@
 import { now, type Task } from '../../../base/task.ts';
 import type { Address, Server } from '../../../harness/interfaces/group.ts';
 import type { HostName } from '../../../harness/interfaces/host-name.ts';
+import type { RecordedCall } from '../../../harness/interfaces/invariant.ts';
 import type { HostAndPort } from '../../../harness/interfaces/node-address.ts';
 import type {
   RunningService,
@@ -9,11 +10,24 @@ import type {
   ServiceSite,
 } from '../../../harness/interfaces/running-service.ts';
 import { guardedReaderOf } from '../description.ts';
-import type { ApiAccess, ApiClient } from './api.ts';
 import { followCalls, queryCalls } from './call-queries.ts';
 import { callFaultsOf, type Disturbable } from './faults.ts';
 import { httpProtocol } from './http-protocol.ts';
 import { Provider, type ProviderOptions } from './provider.ts';
+
+/** The address of an `api` without its host name and without TLS. It is for an application whose base URL the test sets. */
+export interface ApiAccess {
+  readonly url: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** What the function of an invariant gets for an `api`. */
+export interface ApiClient<State> {
+  readonly state: State;
+  /** The calls that it has carried out, in their order. */
+  readonly calls: readonly RecordedCall[];
+}
 
 const PORT = 80;
 
