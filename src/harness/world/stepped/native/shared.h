@@ -89,7 +89,7 @@ struct slot {
   /* Only for main threads. Linux offers a signal to the main thread first, and Python relies on that. */
   bool hasSignal;
   bool isEnding;
-  bool isPolling;
+  bool mayAwaitTimer;
   bool isInEpoll;
   bool isInVfork;
   /* The process is a child of `vfork`, and has not run another program yet. */

@@ -127,6 +127,7 @@ int64_t dueUsOfTimer(int clock, int flags, const struct timespec *time);
 long doTimerfdCreate(int clock, int flags);
 long doTimerfdSettime(int fd, int flags, const struct itimerspec *given, struct itimerspec *before);
 int64_t setOffTimerFiles(void);
+bool hasTimerFiles(void);
 void countExpirations(int fd, const struct iovec *parts);
 
 /* futex.c */

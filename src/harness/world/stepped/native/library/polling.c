@@ -39,9 +39,9 @@ static void watch(int fd, int events, struct interest *interest) {
 }
 
 static long awaitDescriptors(struct wait *wait) {
-  ME->isPolling = true;
+  ME->mayAwaitTimer = wait->lookUs != 0;
   long result = awaitChange(wait);
-  ME->isPolling = false;
+  ME->mayAwaitTimer = false;
   return result;
 }
 
@@ -53,8 +53,11 @@ static long endPolling(const struct wait *wait, long result) {
 }
 
 static long pollUntil(struct pollfd *fds, nfds_t count, struct wait *wait) {
+  /* A server may have a thread for each connection, which no timer should wake. */
+  bool mayHaveTimer = false;
+  for (nfds_t at = 0; at < count && hasTimerFiles(); at++) mayHaveTimer |= !socketOf(fds[at].fd);
   for (;;) {
-    wait->lookUs = setOffTimerFiles();
+    if (mayHaveTimer) wait->lookUs = setOffTimerFiles();
     long result = sys(SYS_ppoll, fds, count, &(struct timespec){ 0 }, NULL);
     if (result == 0 && !wait->hasWaited && wait->endUs > shared->nowUs) {
       for (nfds_t at = 0; at < count; at++) watch(fds[at].fd, fds[at].events, &ME->interest);

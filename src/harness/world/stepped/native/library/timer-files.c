@@ -69,6 +69,10 @@ int64_t setOffTimerFiles(void) {
   return nextUs;
 }
 
+bool hasTimerFiles(void) {
+  return timerFileCount > 0;
+}
+
 /* Without `given` it only reads the timer. */
 long doTimerfdSettime(int fd, int flags, const struct itimerspec *given, struct itimerspec *before) {
   struct timerFile *timer = timerFileOf(fd);
@@ -82,8 +86,8 @@ long doTimerfdSettime(int fd, int flags, const struct itimerspec *given, struct 
   timer->expirations = 0;
   timer->intervalUs = usOf(&given->it_interval);
   timer->dueUs = dueUsOfTimer(timer->clock, flags, &given->it_value);
-  /* Another thread may already wait for it. */
-  EACH_SLOT(one) one->isDue |= one->pid == ME->pid && one->isPolling && one->wakeUs > timer->dueUs;
+  /* Another thread may already wait for it. The time of its next look must not depend on wakes that find nothing. */
+  EACH_SLOT(one) one->isDue |= one->pid == ME->pid && one->mayAwaitTimer;
   return 0;
 }
 
