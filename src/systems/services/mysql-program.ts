@@ -35,6 +35,15 @@ export const FIRST_STATEMENTS = 'first.sql';
 /** The log is then flushed at each commit, as MySQL's is. Without that, a power loss would lose commits that a stock server keeps. */
 const WITH_BINLOG = `[ ! -e "$data/${BINLOG_INDEX}" ] || set -- --log-bin=binlog --sync-binlog=1 --log-bin-trust-function-creators=1 "$@"`;
 
+/**
+ * At each start MySQL renames the index of its binary log, and does not flush that name. A file system does so within seconds, but the
+ * disk of a run only with a later name. Without this table, a power loss at any later time could hide the log, and with it commits.
+ */
+const FLUSH_NAMES = `SET sql_log_bin = 0;
+DROP TABLE IF EXISTS mysql.umpire_flush;
+CREATE TABLE mysql.umpire_flush (n INT PRIMARY KEY) TABLESPACE = innodb_file_per_table;
+DROP TABLE mysql.umpire_flush;`;
+
 /** The flags of the settings that cannot change after the installation. */
 const fixedOf = (flags: readonly string[]): string =>
   flags
@@ -64,7 +73,8 @@ fi`;
 export const startScript = (flags: readonly string[]): string => `${installScript(flags)}
 [ -e "$data/${APP}" ] || set -- --init-file="$home/${FIRST_STATEMENTS}" "$@"
 if [ $flavor = mysql ]; then
-  set -- --mysqlx=OFF --relay-log-recovery --log-replica-updates=OFF "$@"
+  echo '${FLUSH_NAMES}' >"$home/later.sql"
+  set -- --init-file="$home/later.sql" --mysqlx=OFF --relay-log-recovery --log-replica-updates=OFF "$@"
   [ -n "$UMPIRE_TLS" ] || set -- --tls-version= --auto-generate-certs=OFF "$@"
 else
   [ -z "$UMPIRE_REPLICAS" ] || : >>"$data/${BINLOG_INDEX}"
