@@ -12,7 +12,7 @@ export interface QueryResult {
 }
 
 // oxlint-disable-next-line typescript/no-explicit-any -- Only the test knows the shapes of its data and of its clients.
-type Untyped = any;
+export type Untyped = any;
 
 /** Gets a direct connection to each service, by its name in `uses`. Each element of its result is a row. */
 export type QueryFunction = (services: Untyped) => readonly unknown[] | Promise<readonly unknown[]>;

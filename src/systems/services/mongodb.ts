@@ -3,6 +3,7 @@
 import { messageOf } from '../../base/thrown.ts';
 import type { ServiceFault } from '../../harness/define/checked-names.ts';
 import { PRELOAD } from '../../harness/interfaces/group.ts';
+import type { Untyped } from '../../harness/interfaces/invariant.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import { checkOptionsBy, RULES, type Rule } from '../../harness/support/arguments.ts';
 import { installAdvice } from '../../harness/support/install-advice.ts';
@@ -48,8 +49,7 @@ export interface MongodbOptions extends CommonServiceOptions, MigrateOptions {
   /** The database in `url`, which `schema` and invariants use too. Default: `test`. */
   readonly database?: string;
   /** Creates collections, indexes and first documents. It gets the official driver's `Db`, after `migrate` and before the nodes start. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- A project need not have the types of the driver.
-  readonly schema?: (db: any) => unknown;
+  readonly schema?: (db: Untyped) => unknown;
   /** The number of secondaries, up to 4. With 2, the replica set of three elects a new primary after a failure. Default: 0. */
   readonly replicas?: number;
   /** The sections of `mongod.conf`, such as `{ setParameter: { transactionLifetimeLimitSeconds: 10 } }`. */
