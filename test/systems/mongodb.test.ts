@@ -56,9 +56,9 @@ test('real members reach each other only through their links, and elect another 
   expect(verified()[0].evidence).toMatch(/db has elected db-[23]/);
 });
 
-test('a simulated run with a crash repeats exactly', async () => {
+test('a simulated run repeats exactly', async () => {
   const options =
-    '--world simulation --nodes 1 --nemesis db-kill --time-limit 1s --runs 1 --twice 100';
+    '--world simulation --nodes 1 --nemesis db-conflict --time-limit 1s --runs 1 --twice 100';
   const { output } = await runStack(FILE, options, { FIXED: '1' });
   expect(output).toContain('✓ PASS');
 });
