@@ -33,8 +33,8 @@ export interface DatabaseAccess {
   reader(fail: (why: string) => void): ReadChunk;
   /** See `RunningService`. */
   readonly meaningOf: (text: string) => CallMeaning;
-  /** Returns something on which the result of the run rests. */
-  premise?(): string | undefined;
+  /** At the end of a run, it names the data that a query has asked for, but that never existed. */
+  whyUnseen?(): string | undefined;
   /** Writes to its files what the server has only in memory. */
   save?(at: HostAndPort): Promise<unknown>;
   /** `paths` of the container are copied into `folder` below `data`, which `openScript` opens. */

@@ -9,11 +9,19 @@ import type { AnswerTo, Question } from './questions.ts';
 import type { CallMeaning } from './service-calls.ts';
 
 /**
- * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Three states are no ends: an
- * `obstacle` may explain why nodes are stuck, a `hint` may explain a violation, and a `premise` is something on which a pass rests.
+ * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Four states are no ends: an
+ * `obstacle` may explain why nodes are stuck, a `hint` may explain a violation, and a `premise` is something on which a pass rests. With
+ * `unseen`, a query has looked at data that never existed, so the run cannot pass.
  */
 export interface ServiceEnd {
-  readonly state: 'failed' | 'restarting' | 'restarted' | 'obstacle' | 'hint' | 'premise';
+  readonly state:
+    | 'failed'
+    | 'restarting'
+    | 'restarted'
+    | 'obstacle'
+    | 'hint'
+    | 'premise'
+    | 'unseen';
   readonly text: string;
   /** A hint explains no finding from before this time. */
   readonly sinceNs?: number;

@@ -236,6 +236,8 @@ export function judge(
   const found = findings(recording, checks, goals, system.nodes.clock.kind === 'asked', word);
   const stall = stallReasons(recording, workload, found.get('not-exercised')?.[0]);
   found.get('unknown')?.push(...stall.unknown);
+  const unseen = serviceEnds.filter(({ state }) => state === 'unseen');
+  found.get('not-exercised')?.push(...unseen.map(({ text }) => text));
   const [verdict, reasons] = decide(found);
   const down = serviceEnds.find(({ state }) => state === 'restarting');
   if (down !== undefined && verdict !== 'pass')
@@ -280,6 +282,7 @@ export function judge(
       ...advice,
       ...serviceEnds
         .filter(({ state }) => state !== 'premise' || verdict === 'pass')
+        .filter(({ state }) => state !== 'unseen' || verdict === 'violation')
         .filter((end) => end.state !== 'hint' || (isUnexplained && mayExplain(end, checks)))
         .map(({ text }) => text),
     ),

@@ -300,8 +300,8 @@ export class Cluster implements RunningService<ServiceAccess, SimulatedServer> {
     if (hint !== undefined) notes.push({ state: 'hint', ...hint });
     if (this.#wasKilled && durabilityNote !== undefined)
       notes.push({ state: 'premise', text: durabilityNote });
-    const premise = this.#description.premise?.();
-    if (premise !== undefined) notes.push({ state: 'premise', text: premise });
+    const unseen = this.#description.whyUnseen?.();
+    if (unseen !== undefined) notes.push({ state: 'unseen', text: unseen });
     return notes;
   }
 

@@ -53,7 +53,7 @@ export function composeMongodb(service: ComposeService): ComposeDatabase {
         select: afterStart(runText, NOT_STARTED),
         connect: (at) => connect(at, undefined),
         queryObject: async (at, query) => resultOf(await aggregate(at, query)),
-        premise: () => queries.premise(),
+        whyUnseen: () => queries.whyUnseen(),
         followChanges: followDocuments,
         reader: (fail) => guardedReaderOf(mongodbProtocol, fail),
         meaningOf: mongodbMeaningOf,

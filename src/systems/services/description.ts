@@ -193,8 +193,8 @@ export interface DatabaseDetails {
   orphanNote?(orphans: readonly Orphan[]): string | undefined;
   /** The note of a run that has killed the server, if Umpire has made it more durable than it is by default. */
   readonly durabilityNote?: string | undefined;
-  /** Returns something on which the result of the run rests. */
-  premise?(): string | undefined;
+  /** At the end of a run, it names the data that a query has asked for, but that never existed. */
+  whyUnseen?(): string | undefined;
   /** Returns a hint if a fault of the server can undo this write although it is acknowledged. */
   weaknessOf?(write: Write): string | undefined;
   /** See `ServerKind`. */

@@ -85,10 +85,10 @@ export class MongodbQueries {
   }
 
   /** For the result of the run. */
-  premise(): string | undefined {
+  whyUnseen(): string | undefined {
     const names = [...this.#missing.difference(this.#existing)];
     if (names.length === 0) return undefined;
-    return `never had the collection ${names.join(' or ')}, so its invariant saw no document. Check the name`;
+    return `never had the collection ${names.join(' or ')}, so its invariant saw no document. Check the name, or create the collection in \`schema\``;
   }
 }
 

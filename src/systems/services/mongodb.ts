@@ -6,7 +6,7 @@ import { PRELOAD } from '../../harness/interfaces/group.ts';
 import type { Untyped } from '../../harness/interfaces/invariant.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import { checkOptionsBy, RULES, type Rule } from '../../harness/support/arguments.ts';
-import { installAdvice } from '../../harness/support/install-advice.ts';
+import { packageAdvice } from '../../harness/support/install-advice.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
 import type { ServiceAccess } from './access.ts';
@@ -85,8 +85,10 @@ const SECTIONS: Rule = [
   (value) => isSection(value) && Object.values(value).every(isSection),
 ];
 
+const PACKAGES = { brew: 'mongodb/brew/mongodb-community', conda: 'mongodb' };
+
 const FIND = `if ! command -v mongod >/dev/null 2>&1; then
-  echo 'error: MongoDB is not installed. Give mongodb() an image, or ${installAdvice('MongoDB')}' >&2
+  echo 'error: MongoDB is not installed. Give mongodb() an image, or ${packageAdvice('MongoDB', PACKAGES)}' >&2
   exit 1
 fi`;
 
@@ -162,7 +164,7 @@ export function mongodb(options: MongodbOptions = {}): UsedService<ServiceAccess
     meaningOf: mongodbMeaningOf,
     followChanges: followDocuments,
     queryObject: (at, query) => queries.aggregate(at, query),
-    premise: () => queries.premise(),
+    whyUnseen: () => queries.whyUnseen(),
     orphanNote: (orphans) => (orphans.some((one) => one.holdsLocks) ? ORPHAN_NOTE : undefined),
     weaknessOf: ({ kind }) => (kind.includes(WEAK) ? WEAK_WRITES : undefined),
     translator: mongodbTranslator,

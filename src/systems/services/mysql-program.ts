@@ -1,9 +1,16 @@
 /** The shell scripts that install, start and open a server of MySQL or MariaDB. */
 import { PRELOAD } from '../../harness/interfaces/group.ts';
-import { installAdvice } from '../../harness/support/install-advice.ts';
+import { packageAdvice } from '../../harness/support/install-advice.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
 import { COPY_DATA } from './description.ts';
 import { APP } from './mysql-accounts.ts';
+
+const PACKAGES = {
+  apt: 'mariadb-server',
+  dnf: 'mariadb-server',
+  brew: 'mariadb',
+  conda: 'mysql-server mysql-client',
+};
 
 /** Where servers lie that are not in the PATH: Debian, Red Hat, Homebrew, Oracle's packages and conda. */
 const USUAL_FOLDERS = [
@@ -17,7 +24,7 @@ folders=$PATH:${USUAL_FOLDERS}:
 until folder=\${folders%%:*} && { server=$folder/mariadbd; [ -x "$server" ] || { server=$folder/mysqld; [ -x "$server" ]; }; }; do
   folders=\${folders#*:}
   [ -z "$folders" ] || continue
-  echo 'error: neither MySQL nor MariaDB is installed. Give mysql() an image, or ${installAdvice('MariaDB')}' >&2
+  echo 'error: neither MySQL nor MariaDB is installed. Give mysql() an image, or ${packageAdvice('MariaDB', PACKAGES)}' >&2
   exit 1
 done
 PATH=$folder:$PATH

@@ -93,8 +93,13 @@ export class DatabaseGroup extends ComposeGroup {
     const gaps = [`${key}-power-loss, because its files are not on a disk that Umpire controls`];
     if (mayForget && !this.wasKilled)
       gaps.push(`${key}-kill or ${key}-sigterm, because it has no volume. --nemesis can add those`);
-    const texts = [`got no ${gaps.join(', and no ')}`, this.#access.premise?.() ?? []].flat();
-    return [...super.notes(), ...texts.map((text): ServiceEnd => ({ state: 'premise', text }))];
+    const text = this.#access.whyUnseen?.();
+    const unseen: ServiceEnd[] = text === undefined ? [] : [{ state: 'unseen', text }];
+    return [
+      ...super.notes(),
+      { state: 'premise', text: `got no ${gaps.join(', and no ')}` },
+      ...unseen,
+    ];
   }
 
   /** The verdict matters more than the data, so a failure only leaves a note. */
