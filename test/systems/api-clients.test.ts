@@ -32,7 +32,7 @@ describe.each([
 
   test('refuses a webhook with a wrong signature', async () => {
     const output = await run('--world simulation --nemesis none --concurrency 1', 'wrong secret');
-    expect(output).toMatch(/VIOLATION.*did not accept.*No signatures found/s);
+    expect(output).toMatch(/HARNESS ERROR.*did not accept.*No signatures found/s);
   });
 });
 

@@ -28,15 +28,18 @@ test.for(brokenRows.map((row) => [row.title, row]))('a bug is found under %s', a
   if (row.reason) expect(reasons.join('\n')).toMatch(row.reason);
 });
 
-test('a pipeline on a collection that never exists cannot pass', async () => {
-  const invariants = { rule: { alwaysEmpty: { collection: 'numbres', pipeline: [] } } };
-  const quiet = { script: undefined, hasNoFaults: true, members: { catchUpMs: 500, invariants } };
-  const { verdict, sentence } = await simulateRow({ ...correctRows[0], ...quiet });
-  expect([verdict, sentence]).toEqual([
-    'not-exercised',
-    expect.stringContaining('collection numbres'),
-  ]);
-});
+test.for([
+  ['a pipeline', { alwaysEmpty: { collection: 'numbres', pipeline: [] } }, 'not-exercised'],
+  ['a count', { exactlyOnce: { collection: 'numbres', pipeline: [] } }, 'harness-error'],
+  ['a function', 'misspelt', 'not-exercised'],
+])(
+  '%s on a collection that never exists gives no verdict on the program',
+  async ([, rule, expected]) => {
+    const quiet = { script: undefined, hasNoFaults: true, members: { catchUpMs: 500 } };
+    const { verdict, sentence } = await simulateRow({ ...correctRows[0], ...quiet, rule });
+    expect([verdict, sentence]).toEqual([expected, expect.stringContaining('collection numbres')]);
+  },
+);
 
 test('a case finds a lost update without an invariant, and the data can be opened', async () => {
   const options =

@@ -14,8 +14,10 @@ export function cellOf(value: unknown): string {
 
 /** The properties of an object or the elements of an array are the columns of its row. Any other value is a row of one column. */
 export function resultOf(values: unknown): QueryResult {
-  if (!Array.isArray(values))
-    throw new QueryError(`it has to return a list of rows, but returned ${cellOf(values)}`);
+  if (!Array.isArray(values)) {
+    const what = values instanceof Object ? `an instance of ${values.constructor.name}` : values;
+    throw new QueryError(`it has to return a list of rows, but returned ${cellOf(what)}`);
+  }
   const records = values.map((one: unknown) =>
     isPlain(one) || Array.isArray(one) ? one : { value: one },
   );

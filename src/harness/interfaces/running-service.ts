@@ -11,7 +11,7 @@ import type { CallMeaning } from './service-calls.ts';
 /**
  * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Four states are no ends: an
  * `obstacle` may explain why nodes are stuck, a `hint` may explain a violation, and a `premise` is something on which a pass rests. With
- * `unseen`, a query has looked at data that never existed, so the run cannot pass.
+ * `unseen`, the test has waited for data that never existed, so the run cannot pass.
  */
 export interface ServiceEnd {
   readonly state:

@@ -239,6 +239,9 @@ export function judge(
   const unseen = serviceEnds.filter(({ state }) => state === 'unseen');
   found.get('not-exercised')?.push(...unseen.map(({ text }) => text));
   const [verdict, reasons] = decide(found);
+  // If a query has seen no write at all, the data that never existed is the likelier cause.
+  if (unseen[0] !== undefined && verdict === 'violation' && hasOnlyTotalLosses(checks))
+    return withoutService(plan, { ...recorded, faults }, unseen[0]);
   const down = serviceEnds.find(({ state }) => state === 'restarting');
   if (down !== undefined && verdict !== 'pass')
     return withoutService(plan, { ...recorded, faults }, down);
@@ -294,6 +297,9 @@ export function judge(
     checkMs,
   };
 }
+
+const hasOnlyTotalLosses = (checks: readonly CheckResult[]): boolean =>
+  violationsIn(checks).every(({ check: { loss } }) => loss && loss.lost === loss.acknowledged);
 
 function mayExplain({ sinceNs = 0 }: ServiceEnd, checks: readonly CheckResult[]): boolean {
   return violationsIn(checks).some(({ anomaly }) => (anomaly?.time ?? Infinity) >= sinceNs);

@@ -8,8 +8,9 @@ const CAUSE = /^Caused by: |^\s*\[cause\]: |^ {2,}\w+: (?=\w*[Ee]rror: )/;
 const WHY = /^\s+why:\s+/;
 /** What a program tells its user to do next. */
 const ADVICE = /^\s*((do|next|hint|help|tip|usage):|(try|see) |run ['"`])/i;
-/** gunicorn and uvicorn print these below the exception of an application that cannot start. */
-const FAILED_START = /^gunicorn\.errors\.HaltServer: |^ERROR: +Application startup failed\./;
+/** Servers print these below the error that keeps them from starting. */
+const FAILED_START =
+  /^gunicorn\.errors\.HaltServer: |^ERROR: +Application startup failed\.|\] Aborting$/;
 
 /**
  * Returns the line that says most about the end of a program: its error, and not its stack or its advice. It looks at the last

@@ -61,8 +61,8 @@ export class InvariantWatch {
   isBroken = false;
   /** The last result had a value twice. */
   hadDuplicate = false;
-  /** The last time at which rows of no operation arrived, while no row of an operation did. */
-  ownRowNs = 0;
+  /** The last two looks between which rows of no operation arrived, while no row of an operation did. */
+  ownRows = { fromNs: 0, toNs: 0 };
   readonly #run: Run;
   #looks = 0;
   #hasReportedError = false;
@@ -72,6 +72,7 @@ export class InvariantWatch {
   /** By the first column of each present row. */
   #appeared = new Map<string, Appearance>();
   #lastSinceIndex = 0;
+  #lastLookNs = 0;
   /** The sent values that the query has returned at any time. */
   readonly #returned = new Set<string>();
   #mayExpire = false;
@@ -176,7 +177,8 @@ export class InvariantWatch {
     const before = this.#counts;
     this.#counts = { sent: values.length, unsent: unsent.length };
     if (unsent.length > before.unsent && values.length <= before.sent)
-      this.ownRowNs = world.nowNs();
+      this.ownRows = { fromNs: this.#lastLookNs, toNs: world.nowNs() };
+    this.#lastLookNs = world.nowNs();
     for (const value of values) this.#returned.add(value);
     const expired = this.#mayExpire ? [...this.#returned].filter((one) => !byValue.has(one)) : [];
     return {

@@ -221,11 +221,13 @@ export class Invariants {
   }
 
   /** Rows that still come in the second half of the time without requests are the application's own, such as those of a timer. */
-  #withOwnRows({ ownRowNs }: InvariantWatch, observation: Observation): Observation {
+  #withOwnRows({ ownRows }: InvariantWatch, observation: Observation): Observation {
     const { unsent } = observation;
     const nowNs = this.#run.world.nowNs();
-    if (unsent === undefined || 2 * ownRowNs <= (this.#quietNs ?? nowNs) + nowNs)
-      return observation;
+    const quietNs = this.#quietNs ?? nowNs;
+    // The first look after the requests also sees the rows of the last requests.
+    const isLate = ownRows.fromNs >= quietNs && 2 * ownRows.toNs > quietNs + nowNs;
+    if (unsent === undefined || !isLate) return observation;
     return { ...observation, unsent: { ...unsent, isOwn: true } };
   }
 

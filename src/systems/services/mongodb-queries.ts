@@ -63,10 +63,24 @@ export class MongodbQueries {
   async connect(at: Login): Promise<Connection> {
     const { client, release } = await lease(at);
     try {
-      return { client: await this.#open(client), close: release };
+      const db = await this.#open(client);
+      const named = new Set<string>();
+      const collectionOf = db.collection.bind(db);
+      db.collection = (name, options) => {
+        named.add(name);
+        return collectionOf(name, options);
+      };
+      return { client: db, close: () => this.#lookFor(db, named).finally(release) };
     } catch (error) {
       release();
       throw error;
+    }
+  }
+
+  async #lookFor(db: Db, names: ReadonlySet<string>): Promise<void> {
+    for (const name of names.difference(this.#existing)) {
+      const found = await db.listCollections({ name }, { nameOnly: true }).toArray();
+      (found.length > 0 ? this.#existing : this.#missing).add(name);
     }
   }
 
@@ -74,10 +88,7 @@ export class MongodbQueries {
     const { collection: name, pipeline } = checked(query);
     return await withClient(at, async (client) => {
       const db = await this.#open(client);
-      if (!this.#existing.has(name)) {
-        const found = await db.listCollections({ name }, { nameOnly: true }).toArray();
-        (found.length > 0 ? this.#existing : this.#missing).add(name);
-      }
+      await this.#lookFor(db, new Set([name]));
       return await db.collection(name).aggregate(pipeline).toArray();
     }).catch((error: unknown) => {
       throw asQueryError(error);

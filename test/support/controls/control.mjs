@@ -84,8 +84,12 @@ const systems = {
   ],
 };
 
+/** A row is JSON, so it names a rule that is a function. */
+const FUNCTIONS = { misspelt: { alwaysEmpty: ({ db }) => db.collection('numbres').find().toArray() } };
+const invariantsOf = ({ rule }) => rule && { invariants: { rule: FUNCTIONS[rule] ?? rule } };
+
 export function control(row) {
   const { sabotage, startMs, workMs, leader, callLimitMs, bug, beginsReadWrite, system: name, script, members } = row;
   const [system, definition] = systems[name]({ CONTROL: JSON.stringify({ sabotage, startMs, workMs, leader, callLimitMs, bug, beginsReadWrite }) }, row);
-  return defineWorkload(system, { name, pauseMs: 150, ...definition, ...(script && { script }), ...members });
+  return defineWorkload(system, { name, pauseMs: 150, ...definition, ...(script && { script }), ...invariantsOf(row), ...members });
 }

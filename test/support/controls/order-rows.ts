@@ -110,6 +110,12 @@ const dataRows = [
     expected: PASS,
   },
   {
+    title: 'a query that returns another column',
+    schema: TABLE,
+    invariant: { exactlyOnce: "SELECT 'row ' || id FROM orders" },
+    expected: /^harness-error: .*no first column is the value of an operation/,
+  },
+  {
     title: 'a value that existed before is stored again',
     schema: `${TABLE}; INSERT INTO orders VALUES (0)`,
     invariant: { atMostOnce: 'SELECT 0 FROM orders' },

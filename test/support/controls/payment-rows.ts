@@ -114,6 +114,13 @@ export const paymentRows = [
       /^violation: .*webhooks that the application did not accept, such as POST \/hooks → 401/s,
   },
   {
+    title: 'a run in which no webhook is accepted cannot pass',
+    secret: 'other',
+    only: ['exactly'],
+    ...quiet,
+    expected: /^not-exercised: .*webhooks that the application did not accept/,
+  },
+  {
     title: 'a call without a route',
     routes: 'missing',
     ...quiet,

@@ -25,3 +25,7 @@ export function encodeBody(body: unknown): Encoded {
   if (typeof body === 'string') return { text: body, headers: { 'content-type': 'text/plain' } };
   return { text: JSON.stringify(body ?? {}), headers: { 'content-type': 'application/json' } };
 }
+
+/** For reports. */
+export const oneLine = (...words: readonly string[]): string =>
+  words.join(' ').replace(/\s+/g, ' ').trim();

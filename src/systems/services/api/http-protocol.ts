@@ -5,6 +5,7 @@ import {
   type Want,
 } from '../../../harness/messages/wire-tap/stream-parser.ts';
 import type { Protocol } from '../description.ts';
+import { oneLine } from './bodies.ts';
 import { isReadingMethod, type Router } from './routes.ts';
 
 /** The rest of a longer body is skipped. */
@@ -47,9 +48,6 @@ function* readBody({ headers }: Head): Reading<string> {
     if (sizeBytes === 0) return text;
   }
 }
-
-const oneLine = (...words: readonly string[]): string =>
-  words.join(' ').replace(/\s+/g, ' ').trim();
 
 export const httpProtocol =
   (router: Router): Protocol =>

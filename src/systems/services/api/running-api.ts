@@ -4,11 +4,7 @@ import type { Address, Server } from '../../../harness/interfaces/group.ts';
 import type { HostName } from '../../../harness/interfaces/host-name.ts';
 import type { RecordedCall } from '../../../harness/interfaces/invariant.ts';
 import type { HostAndPort } from '../../../harness/interfaces/node-address.ts';
-import type {
-  RunningService,
-  ServiceEnd,
-  ServiceSite,
-} from '../../../harness/interfaces/running-service.ts';
+import type { RunningService, ServiceSite } from '../../../harness/interfaces/running-service.ts';
 import { guardedReaderOf } from '../description.ts';
 import { followCalls, queryCalls } from './call-queries.ts';
 import { callFaultsOf, type Disturbable } from './faults.ts';
@@ -73,9 +69,6 @@ export function* startApi(
     meaningOf: (text) => router.meaningOf(text),
     callFaults: callFaultsOf({ site, provider }, timeoutMs),
     isBusy: () => provider.webhooks.isBusy,
-    notes(): ServiceEnd[] {
-      const text = provider.webhooks.hint();
-      return text === undefined ? [] : [{ state: 'hint', text }];
-    },
+    notes: () => provider.webhooks.notes(),
   };
 }

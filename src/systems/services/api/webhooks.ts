@@ -5,8 +5,8 @@ import { counted } from '../../../base/counted.ts';
 import { shortened } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
-import type { ServiceSite } from '../../../harness/interfaces/running-service.ts';
-import { type Encoded, encodeBody } from './bodies.ts';
+import type { ServiceEnd, ServiceSite } from '../../../harness/interfaces/running-service.ts';
+import { type Encoded, encodeBody, oneLine } from './bodies.ts';
 import type { Disturbance } from './disturbance.ts';
 import type { Pauses } from './pauses.ts';
 
@@ -39,11 +39,12 @@ export class Webhooks {
   readonly #site: ServiceSite;
   readonly #options: WebhookOptions | undefined;
   readonly #pauses: Pauses;
-  /** The webhooks whose last delivery the application has refused, each with that response. */
-  readonly #refused = new Map<Webhook, string>();
+  /** The webhooks whose last delivery the application has refused, each with that response and the number of refusals. */
+  readonly #refused = new Map<Webhook, { readonly outcome: string; readonly count: number }>();
   /** Releases the webhook that waits for a later one. */
   #overtaken: (() => void) | undefined;
   #deliveries = 0;
+  #hasBeenAccepted = false;
   #busyUntilNs = 0;
 
   constructor(site: ServiceSite, options: WebhookOptions | undefined, pauses: Pauses) {
@@ -124,14 +125,14 @@ export class Webhooks {
     let refusals = 0;
     for (let pauseMs = FIRST_RETRY_MS; refusals < MOST_REFUSALS; pauseMs *= 2) {
       await this.#pauses.wait(Math.min(pauseMs, LONGEST_RETRY_MS));
-      const status = await this.#attempt(webhook);
+      const status = await this.#attempt(webhook, true);
       if (isAccepted(status)) return;
       if (status !== undefined) refusals++;
     }
   }
 
   /** The nodes take turns, as behind a load balancer. Resolves with the status, if there was a response. */
-  async #attempt(webhook: Webhook): Promise<number | undefined> {
+  async #attempt(webhook: Webhook, isRetry = false): Promise<number | undefined> {
     const nodes = this.#site.serving();
     const node = nodes[this.#deliveries++ % nodes.length];
     if (node === undefined || this.#pauses.isStopped) return undefined;
@@ -144,12 +145,17 @@ export class Webhooks {
       return undefined;
     }
     const body = shortened(webhook.text, TEXT_MAX);
-    this.#site.note(`${this.#site.name} sends ${subject} to node ${node.node}: ${body}`);
+    // The repetitions of a webhook that is refused again and again would fill the story.
+    const isKnown = isRetry && (this.#refused.get(webhook)?.count ?? 0) > 1;
+    if (!isKnown)
+      this.#site.note(`${this.#site.name} sends ${subject} to node ${node.node}: ${body}`);
     const { status, text } = await this.#post(node, { ...webhook, headers });
-    const outcome = shortened(`${status ?? 'no response:'} ${text}`.trim(), TEXT_MAX);
-    this.#site.note(`${subject} → ${outcome}`);
+    const outcome = shortened(oneLine(`${status ?? 'no response:'}`, text), TEXT_MAX);
+    if (!isKnown || isAccepted(status)) this.#site.note(`${subject} → ${outcome}`);
+    const count = (this.#refused.get(webhook)?.count ?? 0) + 1;
+    this.#hasBeenAccepted ||= isAccepted(status);
     if (isAccepted(status)) this.#refused.delete(webhook);
-    else if (status !== undefined) this.#refused.set(webhook, outcome);
+    else if (status !== undefined) this.#refused.set(webhook, { outcome, count });
     return status;
   }
 
@@ -172,12 +178,15 @@ export class Webhooks {
     return await promise;
   }
 
-  /** Explains a violation, if the application has never accepted some webhooks. */
-  hint(): string | undefined {
-    const [first] = this.#refused;
-    if (first === undefined) return undefined;
-    const [{ path }, outcome] = first;
-    return `has ${counted(this.#refused.size, 'webhook')} that the application did not accept, such as POST ${path} → ${outcome}`;
+  /** Names the webhooks that the application keeps refusing. If it has accepted none at all, the run has not tested them. */
+  notes(): ServiceEnd[] {
+    const lasting = [...this.#refused].filter(
+      ([, { count }]) => count > 1 || !this.#hasBeenAccepted,
+    );
+    if (lasting[0] === undefined) return [];
+    const [{ path }, { outcome }] = lasting[0];
+    const text = `has ${counted(lasting.length, 'webhook')} that the application did not accept, such as POST ${path} → ${outcome}`;
+    return [{ state: this.#hasBeenAccepted ? 'obstacle' : 'unseen', text }];
   }
 }
 
