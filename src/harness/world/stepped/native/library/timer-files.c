@@ -23,7 +23,8 @@ static int timerFileCount;
 
 /* The library does not see `close`. */
 static bool isTimerFile(int fd) {
-  return sys(SYS_timerfd_gettime, fd, &(struct itimerspec){ 0 }) == 0;
+  struct itimerspec state;
+  return sys(SYS_timerfd_gettime, fd, &state) == 0;
 }
 
 static struct timerFile *timerFileOf(int fd) {
@@ -77,12 +78,13 @@ bool hasTimerFiles(void) {
 long doTimerfdSettime(int fd, int flags, const struct itimerspec *given, struct itimerspec *before) {
   struct timerFile *timer = timerFileOf(fd);
   if (!timer && isTimerFile(fd)) refuse("uses a timerfd that it has duplicated or inherited");
-  if (!timer) return sys(SYS_timerfd_gettime, fd, &(struct itimerspec){ 0 });
+  struct itimerspec stopped = { 0 };
+  if (!timer) return sys(SYS_timerfd_gettime, fd, &stopped);
   if (given && !(isValidTime(&given->it_value) && isValidTime(&given->it_interval))) return -EINVAL;
   setOffTimerFiles();
   if (before) *before = stateOfTimer(timer->dueUs, timer->intervalUs);
   if (!given) return 0;
-  sys(SYS_timerfd_settime, fd, 0, &(struct itimerspec){ 0 }, NULL);
+  sys(SYS_timerfd_settime, fd, 0, &stopped, NULL);
   timer->expirations = 0;
   timer->intervalUs = usOf(&given->it_interval);
   timer->dueUs = dueUsOfTimer(timer->clock, flags, &given->it_value);
