@@ -297,7 +297,8 @@ it('says what each server answered where no session begins in time', async () =>
   const refusing = await gone.listen();
   await gone.close();
   const listen = async (serve: (socket: Socket) => void): Promise<[Server, number]> => {
-    const server = createServer(serve);
+    // The client resets a connection that it gives up with bytes still unread.
+    const server = createServer((socket) => serve(socket.on('error', () => {})));
     await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
     return [server, (server.address() as AddressInfo).port];
   };
