@@ -120,6 +120,9 @@ async function buildLibraries(inputs: string[]): Promise<void> {
       target: 'node26',
       format: 'cjs',
       external: OPTIONAL_PACKAGES,
+      // Names stay as they are, because the drivers name their errors after their classes.
+      minifyWhitespace: true,
+      minifySyntax: true,
       metafile: true,
       logLevel: 'warning',
     });

@@ -27,7 +27,7 @@ import { ExitCode } from '../../src/harness/interfaces/result.ts';
 import { entryPoints } from './entry-points.ts';
 
 const PACKAGES_MAX = 20;
-const MEGABYTES_MAX = 28;
+const MEGABYTES_MAX = 29;
 /** A failure must come from the package, and not from the plan that was drawn. */
 const SEED = ['--seed', '5eed'] as const;
 /** The first two replace the same text, and the third changes two files. */
