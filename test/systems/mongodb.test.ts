@@ -28,7 +28,13 @@ test.for(brokenRows.map((row) => [row.title, row]))('a bug is found under %s', a
   if (row.reason) expect(reasons.join('\n')).toMatch(row.reason);
 });
 
+const JOIN = [
+  { $lookup: { from: 'numbres', localField: 'n', foreignField: 'n', as: 'copies' } },
+  { $unwind: '$copies' },
+];
+
 test.for([
+  ['a join', { alwaysEmpty: { collection: 'numbers', pipeline: JOIN } }, 'not-exercised'],
   ['a pipeline', { alwaysEmpty: { collection: 'numbres', pipeline: [] } }, 'not-exercised'],
   ['a count', { exactlyOnce: { collection: 'numbres', pipeline: [] } }, 'harness-error'],
   ['a function', 'misspelt', 'not-exercised'],

@@ -31,6 +31,17 @@ function checked(query: object): { readonly collection: string; readonly pipelin
   return { collection, pipeline };
 }
 
+/** The further collections that the stages of a pipeline read. */
+function joinedIn(pipeline: unknown): string[] {
+  if (!Array.isArray(pipeline)) return [];
+  return pipeline.flatMap((stage: Document | null) => {
+    const join = stage?.$lookup ?? stage?.$graphLookup ?? stage?.$unionWith;
+    const name: unknown = join?.from ?? join?.coll ?? join;
+    const nested = [join?.pipeline, ...Object.values(stage?.$facet ?? {})].flatMap(joinedIn);
+    return typeof name === 'string' ? [name, ...nested] : nested;
+  });
+}
+
 /** The queries of one run. MongoDB returns no documents from a collection that does not exist, so a wrong name would pass in silence. */
 export class MongodbQueries {
   readonly #existing = new Set<string>();
@@ -88,7 +99,7 @@ export class MongodbQueries {
     const { collection: name, pipeline } = checked(query);
     return await withClient(at, async (client) => {
       const db = await this.#open(client);
-      await this.#lookFor(db, new Set([name]));
+      await this.#lookFor(db, new Set([name, ...joinedIn(pipeline)]));
       return await db.collection(name).aggregate(pipeline).toArray();
     }).catch((error: unknown) => {
       throw asQueryError(error);
