@@ -1,15 +1,15 @@
 /** A fault of an API while it is active. The provider asks it what to do with each call. */
 
-const REFUSES = { isOfWebhooks: false } as const;
+const OF_CALLS = { isOfWebhooks: false } as const;
 const OF_WEBHOOKS = { isOfWebhooks: true } as const;
 
 export const API_FAULTS = {
-  'rate-limit': { ...REFUSES, text: 'responds with 429 and Retry-After, and does nothing' },
-  error: { ...REFUSES, text: 'responds with 500, and does nothing' },
-  unavailable: { ...REFUSES, text: 'responds with 503, and does nothing' },
-  'timeout-before': { ...REFUSES, text: 'times out, and does nothing' },
-  'timeout-after': { ...REFUSES, text: 'carries the call out, but times out' },
-  'late-response': { ...REFUSES, text: 'carries the call out, and responds late' },
+  'rate-limit': { ...OF_CALLS, text: 'responds with 429 and Retry-After, and does nothing' },
+  error: { ...OF_CALLS, text: 'responds with 500, and does nothing' },
+  unavailable: { ...OF_CALLS, text: 'responds with 503, and does nothing' },
+  'timeout-before': { ...OF_CALLS, text: 'times out, and does nothing' },
+  'timeout-after': { ...OF_CALLS, text: 'carries the call out, but times out' },
+  'late-response': { ...OF_CALLS, text: 'carries the call out, and responds late' },
   'early-webhook': { ...OF_WEBHOOKS, text: 'delivers the webhook before it responds' },
   'late-webhook': { ...OF_WEBHOOKS, text: 'delivers the webhook late' },
   'repeated-webhook': {
